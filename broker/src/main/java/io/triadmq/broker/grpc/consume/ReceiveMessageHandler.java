@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The limits of a consumer's calls, with their status codes:
  *
  * <ul>
- *   <li>A batch size is at least 1 (40000), and a response has at most 32 messages.
+ *   <li>A batch size is at least 1 (40000), and a response has at most 256 messages for a SimpleConsumer, and 32 for a
+ *       PushConsumer.
  *   <li>The polling time is at least 0 (40018), and the broker waits at most 20 s and answers before the deadline. Old
  *       SDKs send none, and the broker then waits for the deadline minus the SDK's request timeout.
  *   <li>The invisible duration is 1 ms to 12 h, and a change may also be to 0 (40011).

@@ -26,7 +26,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Watches a SimpleConsumer's other topics while it waits at an idle one. An SDK polls its topics in turn, so one idle
  * topic would hold up all others for a whole long poll. A watch is a waiting peek with the client's filter, so it
- * ignores filtered and leased messages. Runs on the leader. Thread-safe; never blocks.
+ * ignores filtered and leased messages. A resent dead letter or a retry ends the idle topic's poll within about 2 s.
+ * Runs on the leader. Thread-safe; never blocks.
  *
  * <p>Three rules keep needless receives low:
  *
@@ -45,7 +46,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  *       all topics when building the consumer avoids that.
  *   <li>A message in a broker group that lacks the idle topic ends no poll, so both topics should be in the same broker
  *       groups.
- *   <li>Resent dead letters end no poll either. Each turn delivers one batch of them, so a shorter polling time helps.
  *   <li>At most 32 other topics are watched, first those that delivered last. An application with more than 33 should
  *       divide them among several consumers.
  * </ul>

@@ -93,7 +93,11 @@ public record SettingSupport(Scope scope, String name, Treatment treatment, Stri
                     logged(Scope.SDK, "backoff_policy", "", "the consumer group's retry policy applies"),
                     logged(Scope.SDK, "publishing.max_body_size", "", "maxMessageSize applies"),
                     honoured(Scope.SDK, "publishing.validate_message_type"),
-                    logged(Scope.SDK, "subscription.receive_batch_size", "0", "a response has at most 32 messages"),
+                    logged(
+                            Scope.SDK,
+                            "subscription.receive_batch_size",
+                            "0",
+                            "a response has at most 256 messages for a SimpleConsumer, and 32 for a PushConsumer"),
                     logged(Scope.SDK, "subscription.long_polling_timeout", "", "a receive waits at most 20 s"),
                     logged(
                             Scope.SDK,
