@@ -52,9 +52,6 @@ func (dialect Dialect) ofKey() string {
 	return " WHERE consumer_group = ? AND topic = ? AND message_key = ?"
 }
 
-// After a batch of this size, more messages are likely to wait.
-const backlog = 32
-
 type Inbox struct {
 	Group   string // The consumer group.
 	Dialect Dialect
@@ -71,51 +68,41 @@ func (inbox Inbox) Consume(ctx context.Context, consumer rmq.SimpleConsumer) {
 	if !strings.HasSuffix(reflect.TypeOf(consumer).String(), ".defaultSimpleConsumer") {
 		inbox.Batch = 1 // A batch would bypass a wrapper's own Ack.
 	}
-	size := 1                           // It doubles while batches succeed well within their lease.
-	var ahead <-chan []*rmq.MessageView // The next receive, which runs while the effects do.
-	for ahead != nil || ctx.Err() == nil {
-		if ahead == nil {
-			ahead = receive(ctx, consumer, size, lease)
-		} else if size == 1 { // The previous batch has failed, or has used up much of this one's lease.
-			giveBack(consumer, <-ahead)
-			ahead = nil
-			continue
+	// A receive gets 1 s more than the context, so that messages on their way arrive and can be given back.
+	receiving, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	context.AfterFunc(ctx, func() { time.AfterFunc(time.Second, cancel) })
+	size := 1 // It doubles while batches succeed well within their lease.
+	for ctx.Err() == nil {
+		messages, err := consumer.Receive(receiving, int32(size), lease)
+		if err != nil && ctx.Err() == nil {
+			log.Printf("cannot receive: %v", err)
+			time.Sleep(time.Second)
 		}
-		messages := <-ahead
-		ahead = nil
+		start := time.Now()
+		mustStop := func() bool { return ctx.Err() != nil || time.Since(start) > lease/2 }
+		isHealthy := inbox.consumeBatch(ctx, consumer, messages, mustStop) ||
+			inbox.consumeEach(ctx, consumer, messages, mustStop) && len(messages) < 2
 		size = min(cmp.Or(inbox.Batch, 256), max(size, 2*len(messages)))
-		if len(messages) >= backlog {
-			ahead = receive(ctx, consumer, size, lease)
-		}
-		deadline := time.Now().Add(lease / 4)
-		isHealthy := inbox.consumeBatch(ctx, consumer, messages) ||
-			inbox.consumeEach(ctx, consumer, messages, deadline) && len(messages) < 2
-		if !isHealthy || time.Now().After(deadline) {
+		if !isHealthy || time.Since(start) > lease/4 {
 			size = 1
 		}
 	}
 }
 
-func receive(ctx context.Context, consumer rmq.SimpleConsumer, size int, lease time.Duration) <-chan []*rmq.MessageView {
-	result := make(chan []*rmq.MessageView, 1)
-	go func() {
-		messages, err := consumer.Receive(ctx, int32(size), lease)
-		if err != nil && ctx.Err() == nil {
-			log.Printf("cannot receive: %v", err)
-			time.Sleep(time.Second)
-		}
-		result <- messages
-	}()
-	return result
-}
-
 // consumeBatch returns whether one transaction has applied all messages. A retry gets its own, because it may fail again.
-func (inbox Inbox) consumeBatch(ctx context.Context, consumer rmq.SimpleConsumer, messages []*rmq.MessageView) bool {
+func (inbox Inbox) consumeBatch(ctx context.Context, consumer rmq.SimpleConsumer, messages []*rmq.MessageView, mustStop func() bool) bool {
 	if len(messages) < 2 || slices.ContainsFunc(messages, isRetry) {
 		return false
 	}
-	if err := inbox.apply(ctx, messages); err != nil {
-		log.Printf("applying %d messages one by one, after: %v", len(messages), err)
+	batch := inbox
+	batch.Effect = func(ctx context.Context, tx *sql.Tx, message *rmq.MessageView) error {
+		if mustStop() {
+			return errors.New("the consumer stops, or the batch has used half of its lease")
+		}
+		return inbox.Effect(ctx, tx, message)
+	}
+	if err := batch.apply(ctx, messages); err != nil {
+		log.Printf("a batch of %d messages has failed: %v", len(messages), err)
 		return false
 	}
 	acknowledge(ctx, consumer, messages...)
@@ -123,22 +110,23 @@ func (inbox Inbox) consumeBatch(ctx context.Context, consumer rmq.SimpleConsumer
 }
 
 // consumeEach gives each message its own transaction, and returns whether none has failed.
-func (inbox Inbox) consumeEach(ctx context.Context, consumer rmq.SimpleConsumer, messages []*rmq.MessageView, deadline time.Time) bool {
+func (inbox Inbox) consumeEach(ctx context.Context, consumer rmq.SimpleConsumer, messages []*rmq.MessageView, mustStop func() bool) bool {
 	failedGroups := map[string]bool{}
-	var untried []*rmq.MessageView
-	for i, message := range messages {
+	var remaining []*rmq.MessageView
+	for _, message := range messages {
 		group := *cmp.Or(message.GetMessageGroup(), new(""))
-		// It must not overtake a failed message, and the rest of a long batch must not outlast its lease.
-		if failedGroups[group] || i > 0 && time.Now().After(deadline) || ctx.Err() != nil {
-			untried = append(untried, message)
-		} else if err := inbox.ApplyOnce(ctx, message); err != nil {
+		if failedGroups[group] || mustStop() { // It must not overtake a failed message.
+			remaining = append(remaining, message)
+		} else if err := inbox.ApplyOnce(ctx, message); err == nil {
+			acknowledge(ctx, consumer, message)
+		} else if ctx.Err() != nil { // The stop has interrupted it.
+			remaining = append(remaining, message)
+		} else {
 			log.Printf("message %s has failed: %v", message.GetMessageId(), err)
 			failedGroups[group] = true
-		} else {
-			acknowledge(ctx, consumer, message)
 		}
 	}
-	giveBack(consumer, untried)
+	giveBack(consumer, remaining)
 	return len(failedGroups) == 0
 }
 
@@ -154,7 +142,7 @@ func acknowledge(ctx context.Context, consumer rmq.SimpleConsumer, messages ...*
 	}
 }
 
-// giveBack uses no attempt. The messages come again at once, unless their consumer group's order holds them back.
+// giveBack refunds the messages' attempts if their lease has not ended. They come again as soon as their order allows.
 func giveBack(consumer rmq.SimpleConsumer, messages []*rmq.MessageView) {
 	var calls sync.WaitGroup
 	for _, message := range messages {

@@ -18,7 +18,6 @@ const FORBID_COMMIT = 'DECLARE inbox_batch CURSOR WITH HOLD FOR SELECT 1 / (rand
 // This setting does not affect the open transaction, and PostgreSQL tells the driver when a rollback has undone it.
 const WATCHED_SETTING = 'default_transaction_read_only';
 const MYSQL_DUPLICATE_KEY = 1062;
-const BACKLOG = 32; // After a batch of this size, more messages are likely to wait.
 const STATUS_OK = 20_000;
 
 /**
@@ -42,39 +41,36 @@ async function consume(inbox, consumer, { leaseMillis = 30_000, batchSize = 256,
   if (consumer.ack !== SimpleConsumer.prototype.ack) batchSize = 1; // A batch would bypass the consumer's own `ack`.
   inbox.pool.on('error', logLostConnection);
   let size = 1; // It doubles while batches succeed well within their lease.
-  const receive = () => consumer.receive(size, leaseMillis).catch(error => {
-    console.error(`cannot receive: ${error}`);
-    return sleep(1000, []);
-  });
-  /** The next receive, which runs while the effects do. @type {Promise<Message[]> | undefined} */
-  let ahead;
-  while (ahead || !signal?.aborted) {
-    /** @type {Message[]} */
-    const messages = await (ahead ?? receive());
-    if (ahead && size === 1) { // The previous batch has failed, or has used up much of this one's lease.
-      ahead = undefined;
-      await giveBack(consumer, messages);
-      continue;
-    }
-    size = Math.min(batchSize, Math.max(size, 2 * messages.length));
-    ahead = messages.length >= BACKLOG && !signal?.aborted ? receive() : undefined;
-    const deadline = performance.now() + leaseMillis / 4;
-    const isHealthy = await consumeBatch(inbox, consumer, messages)
-      || (await consumeEach(inbox, consumer, messages, deadline) && messages.length < 2);
-    if (!isHealthy || performance.now() > deadline) size = 1;
+  while (!signal?.aborted) {
+    const messages = await consumer.receive(size, leaseMillis).catch(error => {
+      console.error(`cannot receive: ${error}`);
+      return sleep(1000, []);
+    });
+    const start = performance.now();
+    // A single message is always tried, because a wrapped consumer cannot give it back.
+    const mustStop = () => messages.length > 1 && (signal?.aborted || performance.now() > start + leaseMillis / 2);
+    const isHealthy = await consumeBatch(inbox, consumer, messages, mustStop)
+      || (await consumeEach(inbox, consumer, messages, mustStop) && messages.length < 2);
+    const mayGrow = isHealthy && performance.now() < start + leaseMillis / 4;
+    size = mayGrow ? Math.min(batchSize, Math.max(size, 2 * messages.length)) : 1;
   }
 }
 
 /**
  * Returns whether one transaction has applied all messages. A retry gets its own, because it may fail again.
- * @param {Inbox} inbox @param {Consumer} consumer @param {Message[]} messages
+ * @param {Inbox} inbox @param {Consumer} consumer @param {Message[]} messages @param {() => boolean} mustStop
  */
-async function consumeBatch(inbox, consumer, messages) {
-  if (messages.length < 2 || messages.some(isRetry)) return false;
+async function consumeBatch(inbox, consumer, messages, mustStop) {
+  if (messages.length < 2 || messages.some(message => (message.getDeliveryAttempt() ?? 1) > 1)) return false;
+  /** @type {Inbox['effect']} */
+  const effect = (connection, message) => {
+    if (mustStop()) throw new Error('the consumer stops, or the batch has used half of its lease');
+    return inbox.effect(connection, message);
+  };
   try {
-    await apply(inbox, messages);
+    await apply({ group: inbox.group, dialect: inbox.dialect, pool: inbox.pool, key: inbox.key, effect }, messages);
   } catch (error) {
-    console.error(`applying ${messages.length} messages one by one, after: ${error}`);
+    console.error(`a batch of ${messages.length} messages has failed: ${error}`);
     return false;
   }
   const request = new AckMessageRequest();
@@ -85,20 +81,19 @@ async function consumeBatch(inbox, consumer, messages) {
 
 /**
  * Gives each message its own transaction, and returns whether none has failed.
- * @param {Inbox} inbox @param {Consumer} consumer @param {Message[]} messages @param {number} deadline
+ * @param {Inbox} inbox @param {Consumer} consumer @param {Message[]} messages @param {() => boolean} mustStop
  */
-async function consumeEach(inbox, consumer, messages, deadline) {
+async function consumeEach(inbox, consumer, messages, mustStop) {
   const failedGroups = new Set();
   const untried = [];
-  for (const [i, message] of messages.entries()) {
-    // It must not overtake a failed message, and the rest of a long batch must not outlast its lease.
-    if (failedGroups.has(message.messageGroup) || (i > 0 && performance.now() > deadline)) {
+  for (const message of messages) {
+    if (failedGroups.has(message.messageGroup) || mustStop()) { // It must not overtake a failed message.
       untried.push(message);
       continue;
     }
     try {
       await applyOnce(inbox, message);
-      await acknowledge(consumer, message);
+      await consumer.ack(message);
     } catch (error) {
       console.error(`message ${message.messageId} has failed:`, error);
       failedGroups.add(message.messageGroup);
@@ -108,22 +103,8 @@ async function consumeEach(inbox, consumer, messages, deadline) {
   return failedGroups.size === 0;
 }
 
-/** @param {Message} message */
-function isRetry(message) {
-  return (message.getDeliveryAttempt() ?? 1) > 1;
-}
-
-/** @param {Consumer} consumer @param {Message} message */
-async function acknowledge(consumer, message) {
-  try {
-    await consumer.ack(message);
-  } catch (error) { // The message comes again, as a duplicate.
-    console.error(`cannot acknowledge message ${message.messageId}: ${error}`);
-  }
-}
-
 /**
- * The messages use no attempt. They come again at once, unless their consumer group's order holds them back.
+ * Before their lease ends, this refunds the messages' attempts. They come again as soon as their order allows.
  * @param {Consumer} consumer @param {Message[]} messages
  */
 function giveBack(consumer, messages) {

@@ -5,9 +5,9 @@ Copy this file into your project. docs/develop/outbox-any-language.md has the ta
 
 import inspect
 import logging
+import math
 import time
 from collections.abc import Callable, Iterator
-from concurrent.futures import Future
 from contextlib import AbstractContextManager, closing, contextmanager, suppress
 from dataclasses import dataclass
 from typing import Any
@@ -41,7 +41,6 @@ FIND_FINISHED = (
 MARK_OPEN = "SET LOCAL inbox.transaction = 'open'"
 FIND_OPEN = "SELECT 1 WHERE current_setting('inbox.transaction', true) = 'open'"
 MYSQL_DUPLICATE_KEY = 1062
-BACKLOG = 32  # After a batch of this size, more messages are likely to wait.
 log = logging.getLogger(__name__)
 
 
@@ -59,65 +58,57 @@ class Inbox:
         if getattr(consumer.ack, "__func__", None) is not SimpleConsumer.ack:
             batch_size = 1  # A batch would bypass the consumer's own `ack`.
         size = 1  # It doubles while batches succeed well within their lease.
-        ahead = None  # The next receive, which runs while the effects do.
         while True:
-            started, ahead = ahead, None
             try:
-                messages = started.result() if started else consumer.receive(size, invisible_duration=lease_seconds)
+                messages = consumer.receive(max_message_num=size, invisible_duration=lease_seconds)
             except Exception as error:  # The SDK's errors have no common class.
                 log.warning("cannot receive: %s", error)
                 time.sleep(1)
                 continue
-            if started and size == 1:  # The previous batch has failed, or has used up much of this one's lease.
-                _give_back(consumer, messages)
-                continue
-            size = min(batch_size, max(size, 2 * len(messages)))
-            with suppress(Exception):  # The next receive reports the error.
-                ahead = consumer.receive_async(size, lease_seconds) if len(messages) >= BACKLOG else None
-            deadline = time.monotonic() + lease_seconds / 4
-            is_healthy = self._consume_batch(consumer, messages) or (
-                self._consume_each(consumer, messages, deadline) and len(messages) < 2
-            )
-            if not is_healthy or time.monotonic() > deadline:
-                size = 1
+            start = time.monotonic()
+            is_healthy = self._consume_batch(consumer, messages, deadline=start + lease_seconds / 2)
+            may_grow = is_healthy and time.monotonic() < start + lease_seconds / 4
+            size = min(batch_size, max(size, 2 * len(messages))) if may_grow else 1
 
-    def _consume_batch(self, consumer: SimpleConsumer, messages: list[Message]) -> bool:
+    def _consume_batch(self, consumer: SimpleConsumer, messages: list[Message], deadline: float) -> bool:
+        """Returns whether one transaction was enough. Begins no effect after the deadline."""
+        remaining = list(messages)
+        failed_groups = set()
+        try:
+            if self._try_batch(messages, deadline):
+                _acknowledge_all(consumer, messages)
+                remaining.clear()
+                return True
+            for message in messages:
+                if message.message_group in failed_groups or time.monotonic() > deadline:
+                    continue  # It must neither overtake a failed message nor outlast its lease.
+                try:
+                    self.apply_once(message)
+                    consumer.ack(message)
+                except Exception:
+                    log.exception("message %s has failed", message.message_id)
+                    failed_groups.add(message.message_group)
+                remaining.remove(message)
+            return len(messages) < 2 and not failed_groups
+        finally:  # Also after Ctrl-C.
+            _give_back(consumer, remaining)
+
+    def _try_batch(self, messages: list[Message], deadline: float) -> bool:
         """Returns whether one transaction has applied all messages. A retry gets its own, because it may fail again."""
         if len(messages) < 2 or any(message.delivery_attempt > 1 for message in messages):
             return False
         try:
-            self._apply(messages)
+            self._apply(messages, deadline)
         except Exception as error:
-            log.info("applying %d messages one by one, after: %s", len(messages), error)
+            log.info("a batch of %d messages has failed: %s", len(messages), error)
             return False
-        entries = [{"message_id": message.message_id, "receipt_handle": message.receipt_handle} for message in messages]
-        request = AckMessageRequest(entries=entries)
-        _wait("acknowledge a batch", _call(consumer, consumer.rpc_client.ack_message_async, messages[0], request))
         return True
-
-    def _consume_each(self, consumer: SimpleConsumer, messages: list[Message], deadline: float) -> bool:
-        """Gives each message its own transaction, and returns whether none has failed."""
-        failed_groups = set()
-        untried = []
-        for message in messages:
-            # It must not overtake a failed message, and the rest of a long batch must not outlast its lease.
-            if message.message_group in failed_groups or (message is not messages[0] and time.monotonic() > deadline):
-                untried.append(message)
-                continue
-            try:
-                self.apply_once(message)
-                _acknowledge(consumer, message)
-            except Exception:
-                log.exception("message %s has failed", message.message_id)
-                failed_groups.add(message.message_group)
-        _give_back(consumer, untried)
-        return not failed_groups
 
     def apply_once(self, message: Message, confirm: bool = True) -> None:
         """Returns once the key has committed. Turn `confirm` off only in a test's outer transaction."""
-        self._apply([message], confirm)
+        self._apply([message], math.inf, confirm)
 
-    def _apply(self, messages: list[Message], confirm: bool = True) -> None:
+    def _apply(self, messages: list[Message], deadline: float, confirm: bool = True) -> None:
         """Applies messages of one topic in one transaction."""
         keys = [self.key(message).encode() for message in messages]
         for key in keys:
@@ -125,9 +116,9 @@ class Inbox:
                 raise ValueError(f"a key must have 1 to 255 bytes, but has {len(key)}")
         with self.transaction() as transaction, self._undone_on_error(transaction):
             if len(messages) > 1 and self._watch_rollback(transaction):
-                self._apply_together(transaction, messages, keys)
+                self._apply_together(transaction, messages, keys, deadline)
             else:
-                self._apply_in_turn(transaction, messages, keys)
+                self._apply_in_turn(transaction, messages, keys, deadline)
             if confirm and self.dialect == POSTGRESQL:
                 self._execute(transaction, MARK_OPEN)
         if confirm:
@@ -141,7 +132,7 @@ class Inbox:
             cursor.execute(WATCH_ROLLBACK)
             return _is_in_watched_transaction(cursor)
 
-    def _apply_together(self, transaction: Any, messages: list[Message], keys: list[bytes]) -> None:
+    def _apply_together(self, transaction: Any, messages: list[Message], keys: list[bytes], deadline: float) -> None:
         """Runs three statements of its own, for any number of messages."""
         with closing(self.cursor(transaction)) as cursor:
             cursor.execute(FORBID_COMMIT)
@@ -149,33 +140,30 @@ class Inbox:
             if cursor.rowcount != len(keys):
                 raise RuntimeError("a message is a duplicate")
             for message in messages:
-                self._run_effect(transaction, message)
+                self._run_effect(transaction, message, deadline)
                 if not _is_in_watched_transaction(cursor):
                     raise RuntimeError(f"the effect of message {message.message_id} has ended the transaction")
             cursor.execute("CLOSE inbox_batch")
 
-    def _apply_in_turn(self, transaction: Any, messages: list[Message], keys: list[bytes]) -> None:
+    def _apply_in_turn(self, transaction: Any, messages: list[Message], keys: list[bytes], deadline: float) -> None:
+        """Finishes each key before it inserts the next one, so an effect that commits spoils only its own key."""
+        finish = FINISH + DURABLE if self.dialect == POSTGRESQL else FINISH
         for message, key in zip(messages, keys, strict=True):
-            if self._apply_if_new(transaction, message, key):
-                continue
-            if len(messages) > 1:  # The transaction's snapshot may be older than the duplicate's effect.
+            if self._claim_key(transaction, message.topic, key):
+                self._execute(transaction, "SAVEPOINT inbox")
+                self._run_effect(transaction, message, deadline)
+                # This fails if the effect has hidden a rollback. A commit could still report success.
+                self._execute(transaction, "RELEASE SAVEPOINT inbox")
+                with closing(self.cursor(transaction)) as cursor:
+                    cursor.execute(finish, (self.group, message.topic, key))
+            elif len(messages) > 1:  # The transaction's snapshot may be older than the duplicate's effect.
                 raise RuntimeError(f"message {message.message_id} is a duplicate")
-            log.info("skipped a duplicate of message %s", message.message_id)
+            else:
+                log.info("skipped a duplicate of message %s", message.message_id)
 
-    def _apply_if_new(self, transaction: Any, message: Message, key: bytes) -> bool:
-        """Finishes the key before the next one is inserted, so an effect that commits spoils only its own key."""
-        if not self._claim_key(transaction, message.topic, key):
-            return False
-        self._execute(transaction, "SAVEPOINT inbox")
-        self._run_effect(transaction, message)
-        # This fails if the effect has hidden a rollback. A commit could still report success.
-        self._execute(transaction, "RELEASE SAVEPOINT inbox")
-        with closing(self.cursor(transaction)) as cursor:
-            finish = FINISH + DURABLE if self.dialect == POSTGRESQL else FINISH
-            cursor.execute(finish, (self.group, message.topic, key))
-        return True
-
-    def _run_effect(self, transaction: Any, message: Message) -> None:
+    def _run_effect(self, transaction: Any, message: Message, deadline: float) -> None:
+        if time.monotonic() > deadline:
+            raise TimeoutError("the batch has used half of its lease")
         result = self.effect(transaction, message)
         if inspect.isawaitable(result) or inspect.isgenerator(result) or inspect.isasyncgen(result):
             raise TypeError("the effect has not run: it must be neither async nor a generator")
@@ -251,39 +239,37 @@ def _is_in_watched_transaction(cursor: Any) -> bool:
     return info is not None and info.parameter_status("default_transaction_read_only") == "on"
 
 
-def _acknowledge(consumer: SimpleConsumer, message: Message) -> None:
-    try:
-        consumer.ack(message)
-    except Exception as error:  # The message comes again, as a duplicate.
-        log.warning("cannot acknowledge message %s: %s", message.message_id, error)
+def _acknowledge_all(consumer: SimpleConsumer, messages: list[Message]) -> None:
+    entries = [{"message_id": message.message_id, "receipt_handle": message.receipt_handle} for message in messages]
+    _call(consumer, "ack_message_async", messages[0], [AckMessageRequest(entries=entries)])
 
 
 def _give_back(consumer: SimpleConsumer, messages: list[Message]) -> None:
-    """The messages use no attempt. They come again at once, unless their consumer group's order holds them back."""
-    calls = []
-    for message in messages:
-        request = ChangeInvisibleDurationRequest(
+    """Before their lease ends, this refunds the messages' attempts. They come again as soon as their order allows."""
+    requests = [
+        ChangeInvisibleDurationRequest(
             message_id=message.message_id, receipt_handle=message.receipt_handle, invisible_duration={}, suspend=True
         )
-        calls.append(_call(consumer, consumer.rpc_client.change_invisible_duration_async, message, request))
-    for call in calls:
-        _wait("give a message back", call)
+        for message in messages
+    ]
+    if requests:
+        _call(consumer, "change_invisible_duration_async", messages[0], requests)
 
 
-def _call(consumer: SimpleConsumer, rpc: Callable[..., Future[Any]], message: Message, request: Any) -> Future[Any]:
-    """Starts a request of the protocol for which SimpleConsumer has no method."""
-    config = consumer.client_configuration
-    request.group.name, request.topic.name = consumer.consumer_group, message.topic
-    request.group.resource_namespace = request.topic.resource_namespace = config.namespace
-    return rpc(message.endpoints, request, metadata=consumer.sign(), timeout=config.request_timeout)
-
-
-def _wait(action: str, call: Future[Any]) -> None:
+def _call(consumer: SimpleConsumer, method: str, first: Message, requests: list[Any]) -> None:
+    """Sends requests about one batch, for which SimpleConsumer has no method."""
     try:
-        if (status := call.result().status).code != Code.OK:
-            raise RuntimeError(status.message)
+        config, send = consumer.client_configuration, getattr(consumer.rpc_client, method)
+        calls = []
+        for request in requests:
+            request.group.name, request.topic.name = consumer.consumer_group, first.topic
+            request.group.resource_namespace = request.topic.resource_namespace = config.namespace
+            calls.append(send(first.endpoints, request, metadata=consumer.sign(), timeout=config.request_timeout))
+        for status in [call.result().status for call in calls]:
+            if status.code != Code.OK:
+                raise RuntimeError(status.message)
     except Exception as error:  # The messages come again when their leases end.
-        log.warning("cannot %s: %s", action, error)
+        log.warning("%s has failed: %s", method, error)
 
 
 def _is_duplicate_key(error: BaseException | None) -> bool:

@@ -7,6 +7,7 @@ import (
 	"context"
 	"database/sql"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"log"
 	"net/url"
@@ -33,6 +34,8 @@ var (
 	bodies  = map[string]string{} // By message id.
 )
 
+var running, stop = context.WithCancel(context.Background())
+
 func readAnswers() {
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 		answers <- lines.Text()
@@ -54,6 +57,10 @@ func key(message *rmq.MessageView) string {
 
 func effect(ctx context.Context, tx *sql.Tx, message *rmq.MessageView) error {
 	for answer := ask("effect " + string(message.GetBody())); answer != ""; answer = ask("effect") {
+		if answer == "stop" {
+			stop()
+			return nil
+		}
 		fields := strings.Split(answer, "\t")
 		bytes := must(hex.DecodeString(fields[2]))
 		values := map[string][]any{"none": {}, "text": {string(bytes)}, "bytes": {bytes}}[fields[1]]
@@ -62,6 +69,15 @@ func effect(ctx context.Context, tx *sql.Tx, message *rmq.MessageView) error {
 		}
 	}
 	return nil
+}
+
+type wrappedConsumer struct{ rmq.SimpleConsumer }
+
+func (consumer wrappedConsumer) Ack(ctx context.Context, message *rmq.MessageView) error {
+	if ask("ack "+string(message.GetBody())) != "send" {
+		return errors.New("the judge has dropped the acknowledgement")
+	}
+	return consumer.SimpleConsumer.Ack(ctx, message)
 }
 
 // judgeAcknowledgements adds an interceptor behind the recipe's.
@@ -102,7 +118,10 @@ func must[T any](value T, err error) T {
 
 func main() {
 	go readAnswers()
-	judgeAcknowledgements()
+	isWrapped := os.Getenv("WRAPS_CONSUMER") == "true"
+	if !isWrapped {
+		judgeAcknowledgements()
+	}
 	group := os.Getenv("GROUP")
 	config := rmq.Config{Endpoint: os.Getenv("ENDPOINTS"), ConsumerGroup: group, Credentials: &credentials.SessionCredentials{}}
 	consumer := must(rmq.NewSimpleConsumer(&config,
@@ -112,8 +131,11 @@ func main() {
 	if err := consumer.Start(); err != nil {
 		log.Fatal(err)
 	}
+	if isWrapped {
+		consumer = wrappedConsumer{consumer}
+	}
 	db, dialect := open()
 	lease := must(time.ParseDuration(os.Getenv("LEASE_SECONDS") + "s"))
 	inbox.Inbox{Group: group, Dialect: dialect, DB: db, Key: key, Effect: effect, Lease: lease}.
-		Consume(context.Background(), consumer)
+		Consume(running, consumer)
 }

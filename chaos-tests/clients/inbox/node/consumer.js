@@ -5,11 +5,13 @@ const { createInterface } = require('node:readline');
 const { SimpleConsumer } = require('rocketmq-client-nodejs');
 const { consume } = require('./inbox.js');
 
-const { DATABASE_URL = '', DRIVER, ENDPOINTS = '', GROUP = '', LEASE_SECONDS, TOPIC = '' } = process.env;
+const { DATABASE_URL = '', DRIVER, ENDPOINTS = '', GROUP = '', LEASE_SECONDS, TOPIC = '', WRAPS_CONSUMER } = process.env;
 const answers = createInterface({ input: process.stdin }).on('close', () => process.exit())[Symbol.asyncIterator]();
 
 /** By message id. */
 const bodies = new Map();
+
+const stop = new AbortController();
 
 let lastAnswer = Promise.resolve('');
 
@@ -32,6 +34,7 @@ function createPool() {
 /** @param {any} connection @param {import('rocketmq-client-nodejs').MessageView} message */
 async function effect(connection, message) {
   for (let answer = await ask(`effect ${message.body}`); answer !== ''; answer = await ask('effect')) {
+    if (answer === 'stop') return stop.abort();
     const [sql, kind, digits] = answer.split('\t');
     const value = Buffer.from(digits, 'hex');
     await connection.query(sql, { none: [], text: [value.toString()], bytes: [value] }[kind]);
@@ -56,6 +59,17 @@ function judgeAcknowledgements({ rpcClientManager }) {
   };
 }
 
+/** @param {SimpleConsumer} consumer @returns {Pick<SimpleConsumer, 'receive' | 'ack'>} */
+function wrap(consumer) {
+  return {
+    receive: (count, leaseMillis) => consumer.receive(count, leaseMillis),
+    async ack(message) {
+      if (await ask(`ack ${message.body}`) !== 'send') throw new Error('the judge has dropped the acknowledgement');
+      await consumer.ack(message);
+    },
+  };
+}
+
 async function main() {
   const consumer = new SimpleConsumer({
     endpoints: ENDPOINTS,
@@ -66,12 +80,14 @@ async function main() {
     requestTimeout: 30_000,
   });
   await consumer.startup();
-  judgeAcknowledgements(consumer);
+  const isWrapped = WRAPS_CONSUMER === 'true';
+  if (!isWrapped) judgeAcknowledgements(consumer);
   await consume(
     { group: GROUP, dialect: DRIVER === 'pg' ? 'postgresql' : 'mysql', pool: createPool(), key, effect },
-    consumer,
-    { leaseMillis: 1000 * Number(LEASE_SECONDS) },
+    isWrapped ? wrap(consumer) : consumer,
+    { leaseMillis: 1000 * Number(LEASE_SECONDS), signal: stop.signal },
   );
+  process.exit();
 }
 
 main();

@@ -39,6 +39,8 @@ def key(message: Message) -> str:
 def statements(message: Message) -> Iterator[tuple[str, tuple[str | bytes, ...]]]:
     question = f"effect {message.body.decode()}"
     while answer := ask(question):
+        if answer == "stop":
+            raise KeyboardInterrupt
         question = "effect"
         sql, kind, digits = answer.split("\t")
         value = bytes.fromhex(digits)
@@ -116,10 +118,26 @@ def judge_acknowledgements(rpc_client: Any) -> None:
     rpc_client.ack_message_async = send_allowed
 
 
+class WrappedConsumer:
+    def __init__(self, consumer: SimpleConsumer) -> None:
+        self.consumer = consumer
+
+    def receive(self, *, max_message_num: int, invisible_duration: int) -> Any:
+        return self.consumer.receive(max_message_num, invisible_duration)
+
+    def ack(self, message: Message) -> None:
+        if ask(f"ack {message.body.decode()}") != "send":
+            raise ConnectionError("the judge has dropped the acknowledgement")
+        self.consumer.ack(message)
+
+
 if __name__ == "__main__":
     threading.Thread(target=read_answers, daemon=True).start()
     config = ClientConfiguration(os.environ["ENDPOINTS"], Credentials(), request_timeout=30)
     consumer = SimpleConsumer(config, GROUP, {os.environ["TOPIC"]: FilterExpression()}, await_duration=5)
     consumer.startup()
-    judge_acknowledgements(consumer.rpc_client)
+    if os.environ["WRAPS_CONSUMER"] == "true":
+        consumer = WrappedConsumer(consumer)
+    else:
+        judge_acknowledgements(consumer.rpc_client)
     inbox_for(os.environ["DRIVER"]).consume(consumer, int(os.environ["LEASE_SECONDS"]))

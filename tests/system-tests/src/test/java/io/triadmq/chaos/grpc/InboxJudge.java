@@ -55,9 +55,9 @@ final class InboxJudge {
     private enum Fault {
         KILL_AFTER_COMMIT,
         KILL_BEFORE_COMMIT,
-        /** The member stalls in its transaction until another member has the message. Then it commits. */
+        /** The member stalls in its transaction's last effect until another member has the message. Then it commits. */
         LEASE_ENDS_BEFORE_COMMIT,
-        /** The same, but its effect fails, so the other member must apply the message. */
+        /** The member stalls in the message's effect, which then fails, so the other member must apply the message. */
         LEASE_ENDS_BEFORE_ROLLBACK,
         /** The effect violates a unique key of its own, which the recipe must not take for a duplicate message. */
         EFFECT_FAILS,
@@ -118,6 +118,14 @@ final class InboxJudge {
     /** The message whose effect begins with a commit; -1 for none. */
     private int commitsFirst = -1;
 
+    /** The messages in whose effects a member is told to stop, once each. */
+    private final BitSet stops = new BitSet();
+
+    /** Whether the effects from {@link #INSIDE_A_BATCH} on take 1 s each, until their transaction ends. */
+    private boolean turnsSlow;
+
+    private boolean wrapsConsumer;
+    private int slowEffects;
     private int deliveries;
 
     /** @param name of the run's topic, consumer group and table of effects */
@@ -208,6 +216,13 @@ final class InboxJudge {
         return runABacklog(true, Fault.EFFECT_HIDES_A_ROLLBACK);
     }
 
+    /** Gives the recipe a consumer with an {@code ack} of its own, which must see each message and fails once. */
+    void runWithAWrappedConsumer() throws Exception {
+        wrapsConsumer = true;
+        runABacklog(true, Fault.ACKNOWLEDGEMENT_IS_LOST);
+        assertEquals(Map.of(), pendingFaults, "faults that found no message");
+    }
+
     private int runABacklog(boolean withKeys, Fault fault) throws Exception {
         keys = 1;
         sendsKeys = withKeys;
@@ -262,6 +277,25 @@ final class InboxJudge {
                 member.kill();
             }
         }
+    }
+
+    /** Makes the rest of a batch too slow for its lease, and returns the numbers of the dead letters. Needs PostgreSQL. */
+    Set<Integer> runABatchThatTurnsSlow() throws Exception {
+        turnsSlow = true;
+        deadLettersFail = false;
+        Set<Integer> deadLetters = runAroundABadMessage(true, false);
+        assertTrue(slowEffects > 0, "no effect was slow");
+        return deadLetters;
+    }
+
+    /** Stops one member in a single message and the next one inside a batch, and returns the numbers of the dead letters. */
+    Set<Integer> runWithStops() throws Exception {
+        stops.set(0);
+        stops.set(INSIDE_A_BATCH);
+        deadLettersFail = false;
+        Set<Integer> deadLetters = runAroundABadMessage(true, false);
+        assertTrue(stops.isEmpty(), () -> "stops that found no message: " + stops);
+        return deadLetters;
     }
 
     private void awaitRelay() {
@@ -396,7 +430,7 @@ final class InboxJudge {
             case "ack" -> onAcknowledgement(member, Integer.parseInt(words[1]));
             // Drivers print warnings too.
             default -> {
-                if (line.equals(LineProcess.ENDED) && member.state != State.GONE) {
+                if (line.equals(LineProcess.ENDED) && member.state != State.GONE && member.state != State.STOPPED) {
                     String log = new String(Files.readAllBytes(errors()), UTF_8);
                     fail("a consumer has exited; the log ends with:\n"
                             + log.substring(Math.max(0, log.length() - 4_000)));
@@ -408,7 +442,8 @@ final class InboxJudge {
     private void onReceived(InboxMember member, int number, String id) {
         assertEquals(messageId(number), id, "the id that the SDK reports");
         deliveries++;
-        member.newKeys++;
+        member.lastKey = number;
+        member.effects.clear();
         member.number = number;
         member.held.set(number);
         String key = keyOf(number);
@@ -423,11 +458,18 @@ final class InboxJudge {
 
     private void beginEffect(InboxMember member, int number) {
         member.number = number;
-        if (member.newKeys > 0) {
-            member.isInBatch = member.newKeys > 1 && subject.recipe() != InboxRecipe.JAVA;
-            member.newKeys = 0;
+        if (member.effects.isEmpty()) {
+            member.isInBatch = number != member.lastKey;
+            turnsSlow &= slowEffects == 0;
         }
+        member.effects.set(number);
+        assertFalse(member.state == State.STOPPED, "an effect after the stop");
+        assertFalse(wrapsConsumer && member.isInBatch, "a batch would bypass the consumer's own ack");
         member.statements.clear();
+        if (turnsSlow && number >= INSIDE_A_BATCH) {
+            assertTrue(++slowEffects < leaseSeconds, "a batch outlasts its lease");
+            member.statements.add(InboxMember.statement("SELECT pg_sleep(1)"));
+        }
         member.statements.add(number == commitsFirst ? InboxMember.statement("COMMIT") : effectOf(number));
         if (number < ManualInserts.BODIES && number != commitsFirst) {
             member.statements.add(
@@ -447,8 +489,10 @@ final class InboxJudge {
             member.answer(member.statements.remove());
         } else if (strikes(member, Fault.KILL_BEFORE_COMMIT)) {
             member.kill();
-        } else if (strikes(member, Fault.LEASE_ENDS_BEFORE_COMMIT)) {
-            stall(member, "");
+        } else if (stops.get(member.number)) {
+            stops.clear(member.number);
+            member.state = State.STOPPED;
+            member.answer("stop");
         } else if (strikes(member, Fault.LEASE_ENDS_BEFORE_ROLLBACK)) {
             stall(member, violation());
         } else if (strikes(member, Fault.EFFECT_FAILS) || (deadLettersFail && member.number == count - 1)) {
@@ -458,11 +502,21 @@ final class InboxJudge {
             if (!isPostgres) { // Only PostgreSQL refuses the statements after an error.
                 member.statements.add(effectOf(member.number));
             }
+            member.statements.add(""); // Ends the effect, or the fault would strike it again.
         } else if (strikes(member, Fault.CONNECTION_ENDS_IN_TRANSACTION)) {
             member.answer(InboxMember.statement(endSession(isPostgres ? "pg_backend_pid()" : "CONNECTION_ID()")));
+        } else if (stallsBeforeCommit(member)) {
+            stall(member, "");
         } else {
             member.answer("");
         }
+    }
+
+    /** After a stall in an earlier effect of a batch, the recipe would see its deadline and roll back. */
+    private boolean stallsBeforeCommit(InboxMember member) {
+        return member.number == member.lastKey
+                && member.effects.stream()
+                        .anyMatch(number -> pendingFaults.remove(number, Fault.LEASE_ENDS_BEFORE_COMMIT));
     }
 
     /** A queue lock of RocketMQ's client lasts for 60 s, so that member gives its locks up instead. */
@@ -591,6 +645,7 @@ final class InboxJudge {
                 "GROUP=" + name,
                 "TOPIC=" + name,
                 "LEASE_SECONDS=" + leaseSeconds,
+                "WRAPS_CONSUMER=" + wrapsConsumer,
                 "JAVA_BATCH=" + javaBatch,
                 "RETRIES=" + retries));
         String addresses = cluster.grpcEndpoints() + ";" + url.getHost() + ":" + url.getPort();

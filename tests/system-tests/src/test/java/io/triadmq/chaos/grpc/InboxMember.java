@@ -19,7 +19,8 @@ import java.util.Queue;
  *   <tr><th>question<th>asked by<th>answer
  *   <tr><td>{@code received BODY ID}<td>the function for the key<td>the key
  *   <tr><td>{@code effect BODY}, then {@code effect}<td>the effect, repeatedly<td>a {@link #statement}, or an empty line at the end. Before
- *       that answer, Java takes the line {@code unlock}, and gives up its queues while the call goes on.
+ *       that answer, Java takes the line {@code unlock}, and gives up its queues while the call goes on. The other languages take the
+ *       line {@code stop}, and stop the recipe as an application would.
  *   <tr><td>{@code ack BODY}<td>the acknowledgement, after the commit<td>{@code send} or {@code drop}
  * </table>
  *
@@ -32,6 +33,8 @@ final class InboxMember {
         ACTIVE,
         /** Waits for an answer inside its transaction, until another member has received the same message. */
         STALLED,
+        /** Was told to stop, and must begin no further effect. */
+        STOPPED,
         /** Gets no further message. */
         GONE
     }
@@ -43,8 +46,11 @@ final class InboxMember {
     /** The number of the message that the member has named last. */
     int number = -1;
 
-    /** The keys that the member has asked for since its last effect. A gRPC recipe asks for all keys of a batch first. */
-    int newKeys;
+    /** The message whose key the member has asked for last. A gRPC recipe asks for all keys of a transaction first. */
+    int lastKey = -1;
+
+    /** The messages whose effects have begun since the member has last asked for a key. */
+    final BitSet effects = new BitSet();
 
     /** Whether the member's transaction has several messages. */
     boolean isInBatch;

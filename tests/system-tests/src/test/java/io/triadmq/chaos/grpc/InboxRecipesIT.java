@@ -70,14 +70,18 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code transaction} may begin with a {@code SET}, such as a tenant's {@code search_path}, and must then do so in both
  * transactions.
  *
- * <p><b>Batches.</b> A gRPC recipe's batch has at most 32 messages, and holds the locks of all its effects until the
+ * <p><b>Batches.</b> A gRPC recipe's batch has at most 256 messages, and holds the locks of all its effects until the
  * commit. If two consumers deadlock, the database fails one batch, which then runs one by one. The gRPC recipes start
  * with 1 message and double that number. They return to 1 after a failure, and after a batch that has taken a quarter
- * of its lease. After a failure, they go on with the batch's other message groups, and the later messages of the failed
- * one's message group are delivered again with its retry. Messages without a message group count as one group, because
- * a recipe cannot tell whether its consumer group is orderly. In a consumer group without order, each message that
- * waits this way uses one attempt, once. The later messages of a key overtake a dead letter, and a resent dead letter
- * takes effect once.
+ * of its lease, so steady effects never reach the deadline, which is half of the lease. A consumer with an {@code ack}
+ * of its own always gets 1 message, because a batch's single acknowledgement would bypass that method.
+ *
+ * <p>After a failure, a gRPC recipe goes on with the batch's other message groups, and gives the later messages of the
+ * failed one's message group back. Messages without a message group count as one group, because a recipe cannot tell
+ * whether its consumer group is orderly. At the deadline or a stop, the recipe begins no further effect, rolls an
+ * incomplete batch back, and gives the remaining messages back. The broker refunds their attempts only before the lease
+ * ends. A process that dies uses one attempt of each message of its batch, and so does Ctrl-C while Python's SDK is
+ * receiving the batch. The later messages of a key overtake a dead letter, and a resent dead letter takes effect once.
  *
  * <p>The Java recipe takes 1 message per call, retries after 1 s, and makes no dead letter unless the application calls
  * {@code setMaxReconsumeTimes}. {@code setConsumeMessageBatchMaxSize(32)} turns batches on, but must not be combined
@@ -233,6 +237,32 @@ final class InboxRecipesIT {
         assertTrue(writes < 150, writes + " writes");
     }
 
+    /** With {@code lib/pq}, a batch takes the path of MySQL, which inserts each key by itself. */
+    @ParameterizedTest
+    @CsvSource({"PYTHON, psycopg", "NODE, pg", "GO, pgx", "GO, postgres"})
+    @Execution(ExecutionMode.CONCURRENT)
+    void batchThatTurnsSlow_isGivenBackBeforeItsLeaseEnds(InboxRecipe recipe, String driver) throws Exception {
+        InboxJudge judge = judge(recipe, driver, Kind.POSTGRESQL, 100, UnaryOperator.identity());
+
+        assertEquals(Set.of(), judge.runABatchThatTurnsSlow());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PYTHON, psycopg", "NODE, pg", "GO, pgx"})
+    @Execution(ExecutionMode.CONCURRENT)
+    void stop_usesNoAttempt(InboxRecipe recipe, String driver) throws Exception {
+        InboxJudge judge = judge(recipe, driver, Kind.POSTGRESQL, 100, UnaryOperator.identity());
+
+        assertEquals(Set.of(), judge.runWithStops());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PYTHON, psycopg", "NODE, pg", "GO, pgx"})
+    @Execution(ExecutionMode.CONCURRENT)
+    void wrappedConsumer_acknowledgesEachMessageItself(InboxRecipe recipe, String driver) throws Exception {
+        judge(recipe, driver, Kind.POSTGRESQL, 45, UnaryOperator.identity()).runWithAWrappedConsumer();
+    }
+
     @Test
     @Execution(ExecutionMode.CONCURRENT)
     void plantedBug_batchThatMissesARollback_failsTheJudge() throws Exception {
@@ -354,7 +384,7 @@ final class InboxRecipesIT {
     /** The first four rows remove a recipe's duplicate check. The others are an upsert's row count, two ways to miss a hidden rollback, and a text that is taken for bytes. */
     @ParameterizedTest(name = "{0} with {1} on {2}: {4}")
     @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
-            PYTHON; psycopg; POSTGRESQL; _claim_key(transaction, message.topic, key); _claim_key(transaction, message.topic, key) and False; a second effect
+            PYTHON; psycopg; POSTGRESQL; _claim_key(transaction, message.topic, key); _claim_key(transaction, message.topic, key) or True; a second effect
             GO; mysql; MARIADB; if !isNew {; if !isNew && false {; a second effect
             NODE; mysql2/promise; MARIADB; if (isNew) {; if (true) {; a second effect
             JAVA; pgjdbc; POSTGRESQL; getTopic(), bytes)); getTopic(), bytes) || true); a second effect
