@@ -125,7 +125,7 @@ public final class TransactionHandlers {
         }
     }
 
-    private void resolveAll(Command request, Responder responder) throws IOException {
+    private void resolveAll(Command request, Responder responder) {
         List<Resolutions.Item> items =
                 BodyCodec.decode(request.body(), Resolutions.class).messages();
         String action = request.fields().required("action");

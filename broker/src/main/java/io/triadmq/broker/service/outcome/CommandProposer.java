@@ -25,7 +25,7 @@ public final class CommandProposer {
         proposals.propose(command, outcome -> done.accept(outcomes.of(outcome)));
     }
 
-    /** Proposes all commands at once. When all have ended, reports success or the first failure in list order. */
+    /** Proposes all commands at once. When all have ended, reports their {@linkplain Outcome#ofBoth common outcome}. */
     public void proposeAll(List<? extends GroupCommand> commands, Consumer<Outcome<?>> done) {
         List<CompletableFuture<Outcome<?>>> each = new ArrayList<>();
         inOneEntry(() -> commands.forEach(command -> {
@@ -35,7 +35,7 @@ public final class CommandProposer {
         }));
         CompletableFuture<Outcome<?>> all = CompletableFuture.completedFuture(Outcome.done(commands.size()));
         for (CompletableFuture<Outcome<?>> one : each) {
-            all = all.thenCombine(one, (earlier, next) -> earlier instanceof Outcome.Done<?> ? next : earlier);
+            all = all.thenCombine(one, Outcome::ofBoth);
         }
         var unused = all.thenAccept(done);
     }

@@ -34,6 +34,12 @@ public sealed interface Outcome<T> {
         return new Refused<>(cause, detail);
     }
 
+    /** The outcome of two steps together: unknown if either is, and otherwise the first failure. */
+    static Outcome<?> ofBoth(Outcome<?> first, Outcome<?> second) {
+        boolean hidesUnknown = second instanceof Unknown<?> && !(first instanceof Unknown<?>);
+        return first instanceof Done<?> || hidesUnknown ? second : first;
+    }
+
     /** Calls the function of this outcome's case. A caller cannot leave a case out. */
     default <R> R match(
             Function<T, R> done,

@@ -203,25 +203,42 @@ public final class TransactionOperations {
     }
 
     /**
-     * As {@link #resolve} for several messages, whose commands enter the log in order. When all have ended, reports success or the first
-     * failure. A message that has the other resolution is a failure.
+     * As {@link #resolve} for several messages, whose commands enter the log in order. Proposes nothing after the first failure, so that
+     * a retry does not commit a message after its successors. When all have ended, reports success, or else an unknown outcome, or else
+     * the first refusal. A message that has the other resolution is a failure.
+     *
+     * <p>The sequencer refuses at once. A failure that arrives only with a log entry's outcome cannot stop the commands that are proposed
+     * by then. Apply keeps the order within a sharding key in any case.
      */
-    public void resolveAll(List<Resolutions.Item> items, Action action, Consumer<Outcome<?>> done) throws IOException {
+    public void resolveAll(List<Resolutions.Item> items, Action action, Consumer<Outcome<?>> done) {
         if (items.size() > Resolutions.MAX_MESSAGES) {
             throw new IllegalArgumentException(
                     "expected at most " + Resolutions.MAX_MESSAGES + " messages, got " + items.size());
         }
         CompletableFuture<Outcome<?>> all = CompletableFuture.completedFuture(Outcome.done(items.size()));
         for (Resolutions.Item item : items) {
-            CompletableFuture<Outcome<?>> one = new CompletableFuture<>();
+            CompletableFuture<Outcome<?>> one = resolveOneOfMany(item, action);
+            all = all.thenCombine(one, Outcome::ofBoth);
+            if (one.isDone() && !(one.resultNow() instanceof Outcome.Done<?>)) {
+                break;
+            }
+        }
+        var _ = all.thenAccept(done);
+    }
+
+    /** A failed read becomes an outcome, because the commands of earlier messages may be in flight. */
+    private CompletableFuture<Outcome<?>> resolveOneOfMany(Resolutions.Item item, Action action) {
+        CompletableFuture<Outcome<?>> ended = new CompletableFuture<>();
+        try {
             resolve(
                     item.position(),
                     item.msgId(),
                     action,
-                    outcome -> one.complete(outcome.then(result -> asWanted(result, action, item))));
-            all = all.thenCombine(one, (earlier, next) -> earlier instanceof Outcome.Done<?> ? next : earlier);
+                    outcome -> ended.complete(outcome.then(result -> asWanted(result, action, item))));
+        } catch (IOException e) {
+            ended.complete(Outcome.refused(Cause.READ_FAILED, String.valueOf(e.getMessage())));
         }
-        var _ = all.thenAccept(done);
+        return ended;
     }
 
     private static Outcome<TransactionResult> asWanted(TransactionResult result, Action action, Resolutions.Item item) {
