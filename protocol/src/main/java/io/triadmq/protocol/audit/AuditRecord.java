@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * covers write bans, key-value entries, routes, forgotten broker groups and settings. {@code refusal} has the action
  * {@code login} for a missing or wrong signature, and the change's own action or {@code access} for a missing right.
  *
+ * <p>One record of {@code group.put}, {@code group.delete}, {@code group.drop-topic} or {@code transaction.resolve} can
+ * name up to 100 objects. A {@code user.import} record names the users.
+ *
  * <p>One {@code dead-letter.resend} record covers up to 500 dead letters. It names their queue and offsets ({@code 7x3}
  * is 7, 8 and 9), and their message ids if there are at most 50. Its detail says how many of the first ones were
  * {@code stored}.

@@ -50,7 +50,8 @@
  *
  * <ol>
  *   <li>Lock the turn, a row of {@code triad_metadata}. If another process has it, try again after 20 ms.
- *   <li>Read up to 500 rows or 4 MiB, without locks. Check the producer group's binding to its cluster.
+ *   <li>Read up to 500 rows or 4 MiB, without locks. During a backlog, a round grows to 2,000 rows ({@code
+ *       RoundSize}). Check the producer group's binding to its cluster.
  *   <li>Write an outcome row, and store the messages as half messages.
  *   <li>Delete the rows, and commit. Then commit the half messages.
  * </ol>
