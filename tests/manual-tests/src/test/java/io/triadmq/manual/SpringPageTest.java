@@ -34,7 +34,7 @@ final class SpringPageTest {
                 .readTree(METADATA)
                 .get("properties")
                 .valueStream()
-                .sorted(Comparator.comparing(SpringPageTest::section).thenComparing(SpringPageTest::name))
+                .sorted(Comparator.comparingInt(SpringPageTest::section).thenComparing(SpringPageTest::name))
                 .map(SpringPageTest::describe)
                 .collect(Collectors.joining());
 

@@ -39,7 +39,7 @@ final class SearchPaceTest {
     void smallAnswers_needNoRest_onlyWhileTheLogDoesNotGrow() {
         SearchTurns turns = new SearchTurns(() -> pace, () -> now);
         answer(turns, 1_000, 700, 5);
-        assertEquals(SearchTurns.IDLE_NANOS, now, SearchPace.REST_NANOS);
+        assertEquals((double) SearchTurns.IDLE_NANOS, (double) now, (double) SearchPace.REST_NANOS);
 
         long before = now;
         answer(turns, 1, 0, 6);
