@@ -207,11 +207,22 @@ final class AdminCalls implements AutoCloseable {
         Call(String brokerName, Supplier<Command> request, String what) {
             this(brokerName, request, answer -> require(answer, what + " in group " + brokerName));
         }
+
+        /** The same call, whose unaccepted answer goes to the handler and stops no other call. */
+        Call onRefusal(Consumer<RequestFailedException> handler) {
+            return new Call(brokerName, request, answer -> {
+                try {
+                    check.accept(answer);
+                } catch (RequestFailedException e) {
+                    handler.accept(e);
+                }
+            });
+        }
     }
 
     /**
      * Makes calls that do not depend on each other, 64 at a time, so that they share fsyncs. After a failure it starts no further
-     * calls, waits for those in flight, and throws.
+     * calls, waits for those in flight, and throws. An unknown outcome takes precedence over a refusal.
      */
     void callAll(List<Call> all) {
         for (List<Call> window :
@@ -230,7 +241,10 @@ final class AdminCalls implements AutoCloseable {
                 try {
                     window.get(i).check().accept(RetryingCalls.await(answers.get(i), timeout.plusSeconds(2)));
                 } catch (RequestFailedException e) {
-                    first = first == null ? e : first;
+                    if (first == null
+                            || (CatalogCalls.leavesOutcomeOpen(e) && !CatalogCalls.leavesOutcomeOpen(first))) {
+                        first = e;
+                    }
                 }
             }
             if (first != null) {

@@ -317,9 +317,14 @@ final class CatalogCalls {
         }
     }
 
+    /** Whether the failure is no refusal, so that the request may have been executed. */
+    static boolean leavesOutcomeOpen(RequestFailedException failure) {
+        return UNAVAILABLE.contains(failure.code());
+    }
+
     /** Passes if a request for several objects was refused. Otherwise it throws, and names the objects that may have changed. */
     static void requireRefusal(RequestFailedException failure, String objects) {
-        if (UNAVAILABLE.contains(failure.code())) {
+        if (leavesOutcomeOpen(failure)) {
             throw new RequestFailedException(
                     failure.code(), failure.getMessage() + "; " + objects + " may have been changed");
         }

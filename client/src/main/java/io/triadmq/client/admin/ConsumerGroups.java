@@ -7,7 +7,6 @@ import io.triadmq.protocol.body.Body;
 import io.triadmq.protocol.body.BodyCodec;
 import io.triadmq.protocol.body.ClientConnection;
 import io.triadmq.protocol.body.ConsumeStats;
-import io.triadmq.protocol.body.ConsumerConnection;
 import io.triadmq.protocol.body.KVTable;
 import io.triadmq.protocol.body.MessageModel;
 import io.triadmq.protocol.body.RequestModeRequest;
@@ -366,11 +365,11 @@ public final class ConsumerGroups {
     }
 
     /**
-     * Deletes consumer groups with their offsets, as {@link #delete} does. Up to 100 share a request, and a refused one does not stop the
-     * others.
+     * Deletes consumer groups with their offsets, as {@link #delete} does, if they pass {@link #requireNoMembers} right before. Up to 100
+     * share a request. A refused one does not stop the others, but an outage does.
      *
-     * @return why each of the remaining consumer groups is not deleted, or may not be
-     * @throws RequestFailedException if the brokers do not answer; some consumer groups may be deleted then
+     * @return the failure of each consumer group whose deletion is not confirmed. With the code {@link TriadCode#OUTCOME_UNKNOWN} it may
+     *     be deleted, wholly or partly. With any other code it is unchanged.
      */
     public Map<String, RequestFailedException> deleteAll(List<String> groups) {
         return new GroupRemoval(calls).deleteAll(groups);
@@ -395,22 +394,32 @@ public final class ConsumerGroups {
         new GroupRemoval(calls).checkDrop(new DroppedTopics.Item(group, topic));
     }
 
-    /** A consumer group's connected members, sorted by client id. */
+    /**
+     * Throws if the consumer group has connected members, or if the brokers refuse to tell. Needs Get or Delete on the consumer group;
+     * brokers before 0.9.0 accept only Get.
+     */
+    public void requireNoMembers(String group) {
+        RequestFailedException refusal =
+                new MemberGuard(calls).check(List.of(group)).get(group);
+        if (refusal != null) {
+            throw refusal;
+        }
+    }
+
+    /**
+     * A consumer group's connected members, sorted by client id. Empty also if the user may not see them, so guard a change with {@link
+     * #requireNoMembers} instead.
+     */
     public List<GroupMember> members(String group) {
         Map<String, GroupMember> members = new TreeMap<>();
-        Map<String, Command> answers = calls.catalog()
-                .readEach(brokerName -> calls.ask(
-                        brokerName,
-                        () -> Command.request(RequestCode.GET_CONSUMER_CONNECTION_LIST)
-                                .with("consumerGroup", group)));
+        Map<String, Command> answers =
+                calls.catalog().readEach(brokerName -> calls.ask(brokerName, () -> MemberGuard.lookup(group)));
         for (Command answer : answers.values()) {
-            if (answer.code() == ResponseCode.SUCCESS) {
-                ConsumerConnection connected = BodyCodec.decode(answer.body(), ConsumerConnection.class);
-                connected
-                        .connectionSet()
-                        .forEach(client ->
-                                members.putIfAbsent(client.clientId(), member(client, connected.messageModel())));
-            }
+            CatalogCalls.ifPermitted(() -> MemberGuard.connectionsIn(answer, group))
+                    .ifPresent(connected -> connected
+                            .connectionSet()
+                            .forEach(client ->
+                                    members.putIfAbsent(client.clientId(), member(client, connected.messageModel()))));
         }
         return List.copyOf(members.values());
     }

@@ -360,6 +360,7 @@ final class NewAdminIT {
                                 .dropTopics(List.of(
                                         new DroppedTopics.Item("first", TOPIC),
                                         new DroppedTopics.Item("second", TOPIC)))));
+        call("ConsumerGroups.requireNoMembers", admin -> admin.consumerGroups().requireNoMembers("first"));
         call(
                 "ConsumerGroups.deleteAll",
                 admin -> assertEquals(Map.of(), admin.consumerGroups().deleteAll(List.of("first", "second"))));

@@ -49,7 +49,8 @@ final class RightsPageTest {
             list scheduled messages = LIST_SCHEDULED_MESSAGES
             view a message by its position = VIEW_MESSAGE_BY_ID
             read a topic's settings or statistics = GET_TOPIC_CONFIG GET_TOPIC_STATS_INFO QUERY_TOPIC_CONSUME_BY_WHO
-            read a consumer group's connections = GET_CONSUMER_CONNECTION_LIST GET_CONSUMER_RUNNING_INFO
+            read a consumer group's connections = GET_CONSUMER_CONNECTION_LIST
+            read a running consumer's state = GET_CONSUMER_RUNNING_INFO
             read a consumer group's progress = GET_CONSUME_STATS
             create or change a topic = UPDATE_AND_CREATE_TOPIC CHANGE_TOPIC
             create or change a consumer group = UPDATE_AND_CREATE_SUBSCRIPTIONGROUP

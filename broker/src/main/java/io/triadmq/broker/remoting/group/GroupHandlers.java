@@ -5,6 +5,7 @@ import static io.triadmq.broker.remoting.base.Placement.EVENT_LOOP;
 import static io.triadmq.broker.remoting.base.Placement.LEADER;
 import static io.triadmq.broker.remoting.base.RequestType.read;
 import static io.triadmq.broker.remoting.base.RequestType.traffic;
+import static io.triadmq.broker.service.access.Need.Action.DELETE;
 import static io.triadmq.broker.service.access.Need.Action.GET;
 import static io.triadmq.broker.service.access.Need.Action.SUB;
 import static io.triadmq.broker.service.access.Need.Action.UPDATE;
@@ -75,8 +76,9 @@ public final class GroupHandlers {
                     .retry(IDEMPOTENT)
                     .runs(EVENT_LOOP)
                     .handledBy(it -> new ZoneReportHandler(it.leadership, it.reported)),
+            // A tool checks that a consumer group has no members before it deletes it.
             read(RequestCode.GET_CONSUMER_CONNECTION_LIST)
-                    .requires(Rights.group("consumerGroup", GET))
+                    .requires(Rights.group("consumerGroup", GET).or(Rights.group("consumerGroup", DELETE)))
                     .retry(IDEMPOTENT)
                     .runs(LEADER)
                     .handledBy(it -> new ConsumerConnectionsHandler(it.directory)),

@@ -1,6 +1,7 @@
 package io.triadmq.ops.cli.group;
 
 import io.triadmq.client.MessageQueue;
+import io.triadmq.client.RequestFailedException;
 import io.triadmq.client.admin.Admin;
 import io.triadmq.client.admin.GroupMember;
 import io.triadmq.client.admin.GroupSpec;
@@ -24,6 +25,7 @@ import io.triadmq.ops.cluster.OpenLetters;
 import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.ops.migrate.SystemNames;
 import io.triadmq.protocol.attribute.GroupAttributes;
+import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.internal.ShellWords;
 import io.triadmq.protocol.message.SystemTopic;
 import io.triadmq.protocol.transport.RpcClient;
@@ -416,7 +418,7 @@ public final class GroupCommand {
                         + " waiting retries");
                 return ExitCode.OK;
             }
-            requireNoMembers(admin, to);
+            admin.consumerGroups().requireNoMembers(to);
             Map<MessageQueue, Long> before = new HashMap<>();
             admin.progress(to, topic).forEach(queue -> before.put(queue.queue(), queue.savedOffset()));
             Listing listing = new Listing("topic", "broker", "queue", "before", "would be");
@@ -449,13 +451,6 @@ public final class GroupCommand {
         long replaced = admin.consumerGroups().waitingRetries(to, topic);
         if (replaced > 0) {
             output.warn("Warning: the clone drops up to " + replaced + " waiting retries of " + to + ".");
-        }
-    }
-
-    public static void requireNoMembers(Admin admin, String group) {
-        int members = admin.consumerGroups().members(group).size();
-        if (members > 0) {
-            throw new CommandFailure(group + " has " + members + " member(s); stop them first");
         }
     }
 
@@ -495,11 +490,11 @@ public final class GroupCommand {
                 dropTopic(admin, dryRun, group, topic);
                 return ExitCode.OK;
             }
-            requireNoMembers(admin, group);
+            admin.consumerGroups().requireNoMembers(group);
             KnownGroup.requireDeletable(admin, group, keepOffsets);
             GroupLanes lanes = GroupLanes.of(admin, group);
             lanes.requireDeletable();
-            long retries = admin.consumerGroups().waitingRetries(group, null);
+            long retries = visibleRetries(admin, group);
             long letters = OpenLetters.count(admin, group);
             dryRun.run(
                     "deleted consumer group " + group + (keepOffsets ? " and kept its offsets" : "")
@@ -509,6 +504,18 @@ public final class GroupCommand {
                     () -> admin.consumerGroups().delete(group, !keepOffsets));
         }
         return ExitCode.OK;
+    }
+
+    /** Returns 0 if the user may not count them, because a deletion needs no Get. */
+    private static long visibleRetries(Admin admin, String group) {
+        try {
+            return admin.consumerGroups().waitingRetries(group, null);
+        } catch (RequestFailedException e) {
+            if (e.code() != ResponseCode.NO_PERMISSION) {
+                throw e;
+            }
+            return 0;
+        }
     }
 
     private void dropTopic(Admin admin, DryRunOption dryRun, String group, String topic) {

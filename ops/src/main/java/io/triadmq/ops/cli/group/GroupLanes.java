@@ -8,11 +8,14 @@ import io.triadmq.protocol.attribute.GroupAttributes;
 import io.triadmq.protocol.body.SubscriptionGroupConfig;
 import io.triadmq.protocol.command.ResponseCode;
 import io.triadmq.protocol.internal.LaneNames;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -52,20 +55,36 @@ record GroupLanes(String group, String parent, String lane, boolean hasLanes, So
                 lanes);
     }
 
-    /** Tests many consumer groups as {@link #isInvolved} does, and reads the settings only once if the user may list them. */
-    static Predicate<String> involved(Admin admin) {
+    /**
+     * Returns those of the consumer groups that are lanes or have lanes. The list of settings lacks the consumer groups on which the user
+     * has no Get, so these are read by name.
+     *
+     * @throws RequestFailedException if the user may not read one of them
+     */
+    static Set<String> involvedAmong(Admin admin, Collection<String> groups) {
+        Map<String, List<SubscriptionGroupConfig>> listed = listedSettings(admin);
+        return groups.stream()
+                .filter(group -> Objects.<Collection<SubscriptionGroupConfig>>requireNonNullElseGet(
+                                listed.get(group),
+                                () -> admin.consumerGroups().settingsOf(group).values())
+                        .stream()
+                        .anyMatch(copy -> GroupAttributes.LANES.read(copy.attributes())
+                                || !GroupAttributes.LANE_OF
+                                        .read(copy.attributes())
+                                        .isEmpty()))
+                .collect(Collectors.toSet());
+    }
+
+    private static Map<String, List<SubscriptionGroupConfig>> listedSettings(Admin admin) {
         try {
             return admin.groups().stream()
                     .flatMap(brokers -> admin.consumerGroups().settings(brokers.brokerName()).values().stream())
-                    .filter(each -> GroupAttributes.LANES.read(each.attributes())
-                            || !GroupAttributes.LANE_OF.read(each.attributes()).isEmpty())
-                    .map(SubscriptionGroupConfig::groupName)
-                    .collect(Collectors.toSet())::contains;
+                    .collect(Collectors.groupingBy(SubscriptionGroupConfig::groupName));
         } catch (RequestFailedException e) {
             if (e.code() != ResponseCode.NO_PERMISSION) {
                 throw e;
             }
-            return group -> of(admin, group).isInvolved();
+            return Map.of();
         }
     }
 

@@ -17,11 +17,13 @@ import io.triadmq.ops.cluster.BacklogQuery;
 import io.triadmq.ops.cluster.RpcClients;
 import io.triadmq.protocol.catalog.DroppedTopics;
 import io.triadmq.protocol.catalog.GroupDeletions;
+import io.triadmq.protocol.command.TriadCode;
 import io.triadmq.protocol.internal.Backlogs;
 import io.triadmq.protocol.message.SystemTopic;
 import io.triadmq.protocol.transport.RpcClient;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,7 +31,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,9 @@ import picocli.CommandLine.Spec;
  * <p>A consumer group that still reads other topics loses only its offsets in the abandoned ones. The brokers measure
  * the time without a subscriber only once the upgrade is finalized. {@code triad status} warns of a backlog once it has
  * expired messages, or the disk is 70 % full.
+ *
+ * <p>The action {@code unknown} marks a backlog whose deletion failed after it may have begun. A second run lists the
+ * backlogs that are left.
  */
 @Command(
         name = "prune",
@@ -79,10 +83,27 @@ final class GroupPruneCommand implements Callable<Integer> {
                             + " or epoch milliseconds.")
     private @Nullable String before;
 
+    /** What has happened to a backlog. */
+    private enum Action {
+        DELETE_GROUP("delete group"),
+        DROP_TOPIC("drop topic"),
+        KEEP("keep"),
+        UNKNOWN("unknown");
+
+        final String text;
+
+        Action(String text) {
+            this.text = text;
+        }
+    }
+
     /** The result of one run so far. */
     private static final class Report {
         final Listing listing = new Listing("group", "topic", "messages", "expired", "unused since", "action");
-        final List<String> failures = new ArrayList<>();
+
+        /** The consumer groups, by the text of their failure. One outage fails many. */
+        final Map<String, Set<String>> failures = new LinkedHashMap<>();
+
         int deleted;
     }
 
@@ -96,12 +117,12 @@ final class GroupPruneCommand implements Callable<Integer> {
             List<List<Backlogs.Entry>> groups = survey(admin, rpc).values().stream()
                     .map(ofGroup -> List.copyOf(ofGroup.values()))
                     .toList();
-            Predicate<String> hasLanes = GroupLanes.involved(admin);
+            Set<String> deletable = deletableGroups(admin, groups, beforeMillis);
             new CountProgress(command, "pruning", groups.size(), "consumer groups")
                     .inParts(
                             groups,
                             GroupDeletions.MAX_GROUPS,
-                            part -> prune(admin, part, beforeMillis, hasLanes, report));
+                            part -> prune(admin, part, beforeMillis, deletable, report));
             output.show(report.listing);
             output.note(dryRun.words("deleted " + report.deleted + " abandoned backlog(s)"));
             if (report.deleted > 0 && !dryRun.isGiven()) {
@@ -109,7 +130,9 @@ final class GroupPruneCommand implements Callable<Integer> {
             }
         }
         if (!report.failures.isEmpty()) {
-            throw new CommandFailure("some abandoned backlogs stay: " + String.join("; ", report.failures));
+            throw new CommandFailure(report.failures.entrySet().stream()
+                    .map(each -> String.join(", ", each.getValue()) + ": " + each.getKey())
+                    .collect(Collectors.joining("; ", "some deletions have failed: ", "")));
         }
         return ExitCode.OK;
     }
@@ -141,40 +164,45 @@ final class GroupPruneCommand implements Callable<Integer> {
                 "nothing is deleted, because broker group " + brokerGroup + " has not listed its backlogs: " + reason);
     }
 
+    /** The consumer groups that may go as a whole. A failure here comes before the first deletion. */
+    private static Set<String> deletableGroups(Admin admin, List<List<Backlogs.Entry>> groups, long beforeMillis) {
+        // Open dead letters are never abandoned, so they keep their consumer group.
+        Set<String> abandoned = groups.stream()
+                .filter(entries -> backlogsIn(entries).findAny().isPresent()
+                        && entries.stream().allMatch(entry -> entry.isAbandoned(beforeMillis)))
+                .map(entries -> entries.getFirst().group())
+                .collect(Collectors.toCollection(TreeSet::new));
+        // A deleted lane's messages would go on waiting, and a deleted parent could return without lanes.
+        abandoned.removeAll(GroupLanes.involvedAmong(admin, abandoned));
+        return abandoned;
+    }
+
     /** Lists the backlogs of some consumer groups, and deletes the abandoned ones. */
     private void prune(
-            Admin admin,
-            List<List<Backlogs.Entry>> groups,
-            long beforeMillis,
-            Predicate<String> hasLanes,
-            Report report) {
+            Admin admin, List<List<Backlogs.Entry>> groups, long beforeMillis, Set<String> deletable, Report report) {
         List<String> wholeGroups = new ArrayList<>();
         List<DroppedTopics.Item> topics = new ArrayList<>();
         for (List<Backlogs.Entry> entries : groups) {
             String group = entries.getFirst().group();
-            // Open dead letters are never abandoned, so they keep their consumer group.
-            boolean whole = backlogsIn(entries).findAny().isPresent()
-                    && entries.stream().allMatch(entry -> entry.isAbandoned(beforeMillis))
-                    // A deleted lane's messages would go on waiting, and a deleted parent could return without lanes.
-                    && !hasLanes.test(group);
-            if (!whole) {
+            if (deletable.contains(group)) {
+                wholeGroups.add(group);
+            } else {
                 backlogsIn(entries)
                         .filter(entry -> entry.isAbandoned(beforeMillis)
                                 && !entry.topic().equals(SystemTopic.retryTopic(group)))
                         .forEach(entry -> topics.add(new DroppedTopics.Item(group, entry.topic())));
-            } else if (dryRun.isGiven() || hasNoMembers(admin, group, report.failures)) {
-                wholeGroups.add(group);
             }
         }
-        Set<String> deletedGroups =
-                attempt(wholeGroups, group -> group, admin.consumerGroups()::deleteAll, report.failures);
-        Set<DroppedTopics.Item> droppedTopics =
-                attempt(topics, DroppedTopics.Item::group, admin.consumerGroups()::dropTopics, report.failures);
+        Map<String, Action> ofGroups =
+                attempt(wholeGroups, group -> group, admin.consumerGroups()::deleteAll, Action.DELETE_GROUP, report);
+        Map<DroppedTopics.Item, Action> ofTopics = attempt(
+                topics, DroppedTopics.Item::group, admin.consumerGroups()::dropTopics, Action.DROP_TOPIC, report);
         for (Backlogs.Entry entry :
                 groups.stream().flatMap(GroupPruneCommand::backlogsIn).toList()) {
-            boolean groupDeleted = deletedGroups.contains(entry.group());
-            boolean dropped = droppedTopics.contains(new DroppedTopics.Item(entry.group(), entry.topic()));
-            report.deleted += groupDeleted || dropped ? 1 : 0;
+            Action action = ofGroups.getOrDefault(
+                    entry.group(),
+                    ofTopics.getOrDefault(new DroppedTopics.Item(entry.group(), entry.topic()), Action.KEEP));
+            report.deleted += action == Action.DELETE_GROUP || action == Action.DROP_TOPIC ? 1 : 0;
             Long idleSince = entry.idleSince();
             report.listing.row(
                     entry.group(),
@@ -182,7 +210,7 @@ final class GroupPruneCommand implements Callable<Integer> {
                     entry.messages(),
                     entry.expired(),
                     idleSince == null ? null : Moments.text(idleSince),
-                    groupDeleted ? "delete group" : dropped ? "drop topic" : "keep");
+                    action.text);
         }
     }
 
@@ -190,37 +218,24 @@ final class GroupPruneCommand implements Callable<Integer> {
         return entries.stream().filter(entry -> entry.messages() > 0);
     }
 
-    /** One consumer group that has just come back must not keep the others from being deleted. */
-    private static boolean hasNoMembers(Admin admin, String group, List<String> failures) {
-        try {
-            GroupCommand.requireNoMembers(admin, group);
-            return true;
-        } catch (TriadClientException | CommandFailure e) {
-            failures.add(group + ": " + e.getMessage());
-            return false;
-        }
-    }
-
-    /** Returns the items that are deleted, or that a dry run would delete. Records the failures of the others. */
-    private <T> Set<T> attempt(
+    /** Returns what has happened to each item, or would happen without the dry run. Records the failures. */
+    private <T> Map<T, Action> attempt(
             List<T> items,
             Function<T, String> groupOf,
             Function<List<T>, Map<T, RequestFailedException>> deletion,
-            List<String> failures) {
-        Set<T> done = new HashSet<>(items);
-        try {
-            if (!dryRun.isGiven()) {
-                deletion.apply(items).forEach((item, failure) -> {
-                    done.remove(item);
-                    failures.add(groupOf.apply(item) + ": " + failure.getMessage());
-                });
-            }
-            return done;
-        } catch (TriadClientException e) {
-            failures.add(
-                    items.stream().map(groupOf).distinct().collect(Collectors.joining(", ")) + ": " + e.getMessage());
-            return Set.of();
+            Action ifDone,
+            Report report) {
+        Map<T, Action> actions = new HashMap<>();
+        items.forEach(item -> actions.put(item, ifDone));
+        if (!dryRun.isGiven()) {
+            deletion.apply(items).forEach((item, failure) -> {
+                actions.put(item, failure.code() == TriadCode.OUTCOME_UNKNOWN ? Action.UNKNOWN : Action.KEEP);
+                report.failures
+                        .computeIfAbsent(String.valueOf(failure.getMessage()), _ -> new TreeSet<>())
+                        .add(groupOf.apply(item));
+            });
         }
+        return actions;
     }
 
     private void freeDisks(Admin admin) {

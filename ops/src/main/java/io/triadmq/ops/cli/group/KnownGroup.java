@@ -41,8 +41,15 @@ public final class KnownGroup {
         if (exists(admin, group)) {
             return;
         }
-        if (!hasOffsets(admin, group)) {
-            throw missing(group);
+        try {
+            if (!hasOffsets(admin, group)) {
+                throw missing(group);
+            }
+        } catch (RequestFailedException e) {
+            if (e.code() != ResponseCode.NO_PERMISSION) {
+                throw e;
+            }
+            return; // without Get, the user may delete a consumer group that no list shows
         }
         if (keepOffsets) {
             throw new CommandFailure("consumer group " + group

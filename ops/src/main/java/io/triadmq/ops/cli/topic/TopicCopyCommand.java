@@ -8,7 +8,6 @@ import io.triadmq.client.admin.QueueProgress;
 import io.triadmq.client.admin.QueueSpan;
 import io.triadmq.client.admin.TopicLayout;
 import io.triadmq.client.copy.MessageContent;
-import io.triadmq.ops.cli.group.GroupCommand;
 import io.triadmq.ops.cli.input.DryRunOption;
 import io.triadmq.ops.cli.input.Moments;
 import io.triadmq.ops.cli.input.NameServerOption;
@@ -222,7 +221,7 @@ final class TopicCopyCommand implements Callable<Integer> {
         if (group == null) {
             return Map.of();
         }
-        GroupCommand.requireNoMembers(admin, group);
+        admin.consumerGroups().requireNoMembers(group);
         List<QueueProgress> progress = admin.progress(group, from);
         if (progress.isEmpty()) {
             throw new CommandFailure(group + " has consumed nothing of " + from + " yet; see triad group list");

@@ -134,11 +134,8 @@ final class BulkWorkIT extends MessagingFixture {
 
             assertEquals(Map.of(), admin.consumerGroups().deleteAll(groups));
 
-            assertEquals(
-                    List.of(),
-                    groups.stream()
-                            .filter(admin.consumerGroups().settings("broker-b")::containsKey)
-                            .toList());
+            Map<String, SubscriptionGroupConfig> left = admin.consumerGroups().settings("broker-b");
+            assertEquals(List.of(), groups.stream().filter(left::containsKey).toList());
             assertEquals(groups.stream().sorted().toList(), deletedGroups());
         });
     }
@@ -165,7 +162,7 @@ final class BulkWorkIT extends MessagingFixture {
 
     /** The leader crashes at another step of the request each time. */
     @ParameterizedTest
-    @ValueSource(ints = {4, 10, 20})
+    @ValueSource(ints = {4, 10, 20, 30})
     void consumerGroups_areDeletedOnceThroughAFailover(int crashAfterMillis) {
         run(() -> {
             List<String> groups = groupsWithOffsets(60);
