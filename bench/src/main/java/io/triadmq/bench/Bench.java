@@ -90,7 +90,10 @@ public final class Bench implements Callable<Integer> {
     @Option(names = "--client", paramLabel = "NAME", description = "Load TriadMQ only with this one: stock or own.")
     private Against.@Nullable Client onlyClient;
 
-    @Option(names = "--flush", paramLabel = "MODE", description = "async, sync or both (default; quick: async).")
+    @Option(
+            names = "--flush",
+            paramLabel = "MODE",
+            description = "sync (default), async or both (default of --targets).")
     private @Nullable String flush;
 
     @Option(names = "--heap", paramLabel = "SIZE", description = "Heap of each broker (default: ${DEFAULT-VALUE}).")
@@ -472,7 +475,7 @@ public final class Bench implements Callable<Integer> {
     }
 
     private List<Boolean> flushModes() {
-        String mode = flush == null ? (quick ? "async" : "both") : flush;
+        String mode = flush == null ? (targets ? "both" : "sync") : flush;
         return switch (mode) {
             case "async" -> List.of(false);
             case "sync" -> List.of(true);

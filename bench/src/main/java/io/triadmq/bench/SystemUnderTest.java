@@ -99,15 +99,12 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
             }
             for (String peer : peers) {
                 RocketMqSetUp setUp = OTHER_PEERS.contains(peer) ? null : rocketMq(peer);
-                // DLedger does not force to disk before it answers whatever it is told, so it is no peer there.
-                // Kafka relies on replication alone, and has no group commit that would make fsync a fair contest.
-                boolean fsyncs = setUp == null ? !peer.equals(KAFKA) : !setUp.isDledger();
-                if (peer.equals(Report.KAFKA_SECURE)) {
-                    // It is the peer of the production settings too, so it runs once, whatever the flush modes are.
-                    if (syncFlush == flushModes.get(flushModes.size() - 1)) {
+                if (Report.isKafka(peer)) {
+                    // Kafka relies on replication instead of fsync. It runs once, as the peer of both flush modes.
+                    if (syncFlush == flushModes.getFirst()) {
                         systems.add(new SystemUnderTest(peer, null, false));
                     }
-                } else if (!syncFlush || fsyncs) {
+                } else if (!syncFlush || setUp == null || !setUp.isDledger()) { // DLedger ignores SYNC_FLUSH
                     systems.add(new SystemUnderTest(peer, setUp, syncFlush));
                 }
             }
@@ -129,7 +126,7 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
     }
 
     private boolean isKafka() {
-        return name.equals(KAFKA) || name.equals(Report.KAFKA_SECURE);
+        return Report.isKafka(name);
     }
 
     private boolean isOurs() {
@@ -178,9 +175,7 @@ record SystemUnderTest(String name, @Nullable RocketMqSetUp peer, boolean isSync
                     && !row.isGrpc()
                     && !row.isSlowApply(); // the other rows have further clients, which get no credentials
         }
-        if (isSyncFlush) {
-            return Row.SYNC_FLUSH.contains(row);
-        }
+
         if (row.isScale()) {
             return isOurs() || name.equals(SINGLE);
         }

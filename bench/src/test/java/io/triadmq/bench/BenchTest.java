@@ -52,11 +52,9 @@ class BenchTest {
     }
 
     @Test
-    void controllerMode_hasTheFailoverRow_andRatesInBothFlushModes() {
+    void controllerMode_hasTheFailoverRow_andFsyncsByDefault() {
         assertEquals(
-                Map.of(
-                        "controller", List.of(Row.SYNC_128_1K, Row.FAILOVER),
-                        "controller-sync", List.of(Row.SYNC_128_1K)),
+                Map.of("controller-sync", List.of(Row.SYNC_128_1K, Row.FAILOVER)),
                 plan("--peers-only --peers controller --rows sync-128-1k,failover"));
     }
 
@@ -80,7 +78,7 @@ class BenchTest {
                         List.of(Row.FIXED_RATE_1K)),
                 plan(arguments + "sync"));
         assertEquals(
-                List.of("controller-secure", "controller-secure-sync", "kafka-secure"),
+                List.of("controller-secure", "kafka-secure", "controller-secure-sync"),
                 List.copyOf(plan(arguments + "both").keySet()));
     }
 
@@ -88,7 +86,7 @@ class BenchTest {
     void pipelineRows_runOnTriadMq_andThoseWithATargetOnKafka() {
         assertEquals(
                 Map.of(
-                        "triadmq", List.of(Row.KEYED_64_128B, Row.KEYED_1000_128B, Row.ONCE_1K, Row.ONCE_SEND_1K),
+                        "triadmq-sync", List.of(Row.KEYED_64_128B, Row.KEYED_1000_128B, Row.ONCE_1K, Row.ONCE_SEND_1K),
                         "kafka", List.of(Row.KEYED_64_128B, Row.ONCE_1K)),
                 plan("--rows keyed-64-128b,keyed-1000-128b,once-1k,once-send-1k"));
     }

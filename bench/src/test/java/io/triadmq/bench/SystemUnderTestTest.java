@@ -22,7 +22,7 @@ class SystemUnderTestTest {
     @Test
     void grpcRows_compareTriadMqWithTheProxyAlone_throughTheSameSdk() {
         List<SystemUnderTest> systems =
-                SystemUnderTest.choose(true, List.of("dledger", "pair", "pair-proxy"), List.of(false, true));
+                SystemUnderTest.choose(true, List.of("dledger", "pair", "pair-proxy"), List.of(false));
         List<SystemUnderTest> measured = systems.stream()
                 .filter(system -> system.measures(Row.GRPC_SEND_1K))
                 .toList();
@@ -41,7 +41,7 @@ class SystemUnderTestTest {
         for (Row row : List.of(Row.MANY_CLIENTS, Row.DEEP_BACKLOG)) {
             assertEquals(
                     List.of("triadmq", "single"),
-                    SystemUnderTest.choose(true, List.of("pair", "single"), List.of(false, true)).stream()
+                    SystemUnderTest.choose(true, List.of("pair", "single"), List.of(false)).stream()
                             .filter(system -> system.measures(row))
                             .map(SystemUnderTest::key)
                             .toList());

@@ -28,7 +28,7 @@ public final class Report {
     /** Three nodes without the run's link. */
     public static final String OURS_ONE_SITE = "one-site";
 
-    /** Kafka with TLS and authentication. It does not fsync, and is compared with both flush modes. */
+    /** Kafka with TLS and authentication. */
     public static final String KAFKA_SECURE = "kafka-secure";
 
     /** The rows of TriadMQ that are compared with other rows of TriadMQ. */
@@ -70,6 +70,11 @@ public final class Report {
         return List.of(OURS, OURS_SECURE, OURS_TWO_SITES, OURS_ONE_SITE).contains(system);
     }
 
+    /** Kafka does not fsync, and is compared with both flush modes. */
+    public static boolean isKafka(String system) {
+        return system.equals("kafka") || system.equals(KAFKA_SECURE);
+    }
+
     public static boolean isSecure(String system) {
         return system.endsWith("-secure");
     }
@@ -107,8 +112,7 @@ public final class Report {
         for (Result ours : results) {
             if (isOurs(ours.system())) {
                 results.stream()
-                        .filter(peer -> peer.isSyncFlush() == ours.isSyncFlush()
-                                || peer.system().equals(KAFKA_SECURE))
+                        .filter(peer -> peer.isSyncFlush() == ours.isSyncFlush() || isKafka(peer.system()))
                         .filter(peer -> isSecure(peer.system()) == isSecure(ours.system()))
                         .filter(peer -> isOurs(peer.system())
                                 ? isComparedWith(ours, peer)

@@ -80,18 +80,6 @@ public enum Row {
 
     /** Rows of a quick run. */
     public static final List<Row> QUICK = List.of(SYNC_128_1K, ASYNC_1K, FAILOVER);
-    /** Rows for which forcing to disk before the acknowledgement makes a difference that is worth a figure. */
-    public static final List<Row> SYNC_FLUSH = List.of(
-            SYNC_128_1K,
-            SYNC_64_1K,
-            SYNC_32_1K,
-            SYNC_2_1K,
-            SYNC_1_1K,
-            SYNC_128_128B,
-            SYNC_32_128B,
-            ASYNC_1K,
-            ASYNC_128B,
-            FIXED_RATE_1K);
 
     private final String key;
     private final String words;
