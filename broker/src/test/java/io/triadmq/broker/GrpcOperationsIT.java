@@ -233,7 +233,10 @@ final class GrpcOperationsIT {
         resend("Orders", "o1");
         resend("TopicOfTheOtherGroup", "resent");
 
-        expect(reader, "resent");
+        // The retry of the client's other topic may end one poll early.
+        List<Message> early = reader.receive(reader.simple().setLongPollingTimeout(GrpcConsumer.millis(5_000)))
+                .ok();
+        assertEquals(List.of("resent"), GrpcConsumer.bodies(early.isEmpty() ? expect(reader, "resent") : early));
         expect(orders, "o1");
     }
 

@@ -107,6 +107,6 @@ abstract class BulkRemoval<T> {
                         ? new RequestFailedException(
                                 TriadCode.OUTCOME_UNKNOWN,
                                 failure.getMessage() + "; the deletion may have happened, wholly or partly")
-                        : new RequestFailedException(codeIfUnchanged, failure.getMessage()));
+                        : new RequestFailedException(codeIfUnchanged, String.valueOf(failure.getMessage())));
     }
 }
