@@ -131,7 +131,7 @@ public final class SendDispatcher {
         this.sink = sink;
         this.delayed = delayed;
         this.named = new NamedSends(runtime, cancel -> {
-            budget.take(cancel.bytes());
+            budget.take(cancel.bufferBytes());
             (cancel.isHalf() ? sink : delayed).send(cancel);
         });
         this.waiting = new WaitingSends(
@@ -316,7 +316,7 @@ public final class SendDispatcher {
             }
             acquire(send);
             if (closed) {
-                budget.release(send.bytes());
+                budget.release(send.bufferBytes());
                 throw closedRefusal();
             }
         } catch (SendRefusedException e) {
@@ -460,7 +460,7 @@ public final class SendDispatcher {
         try {
             boolean mayWait = !config.failWhenFull() && !callbacks.isCurrentThread();
             long left = send.deadline() - ClientRuntime.monotonicMillis();
-            if (mayWait ? budget.acquire(send.bytes(), left) : budget.tryAcquire(send.bytes())) {
+            if (mayWait ? budget.acquire(send.bufferBytes(), left) : budget.tryAcquire(send.bufferBytes())) {
                 return;
             }
         } catch (InterruptedException e) {
@@ -469,7 +469,7 @@ public final class SendDispatcher {
         throw new SendRefusedException(
                 Reason.BUFFER_FULL,
                 SendRefusedException.NO_CODE,
-                "the buffer of " + config.maxBufferBytes() + " bytes has no room for " + send.bytes() + " more");
+                "the buffer of " + config.maxBufferBytes() + " bytes has no room for " + send.bufferBytes() + " more");
     }
 
     public static SendResult await(PendingSend send) {

@@ -24,6 +24,11 @@ import org.jspecify.annotations.Nullable;
 public class PendingSend extends CompletableFuture<SendResult> {
     /** What a message costs in memory besides its bytes: this object, the future's callback, queue nodes. */
     public static final int OVERHEAD_BYTES = 200;
+    /**
+     * The least buffer space of a message that needs a request of its own. Such messages leave more slowly, so a default
+     * buffer holds only 8,192 of them. Further senders then wait, instead of filling it with messages that time out.
+     */
+    private static final int OWN_REQUEST_BYTES = 8 << 10;
 
     /** With less time than this a fence and another attempt after it have no chance. */
     private static final long SHORTEST_SETTLING_MILLIS = 100;
@@ -36,6 +41,7 @@ public class PendingSend extends CompletableFuture<SendResult> {
     private final long bornTimestamp;
     private final long deadline;
     private final boolean callerWaits;
+    private final int minBufferBytes;
 
     /** When to fence, to find the outcome of unanswered attempts. Owned by the pipeline. */
     private long settleFrom;
@@ -117,6 +123,7 @@ public class PendingSend extends CompletableFuture<SendResult> {
         this.deadline = deadline;
         this.settleFrom = settleFrom;
         this.alone = alone;
+        this.minBufferBytes = alone ? OWN_REQUEST_BYTES : 0;
         this.callerWaits = callerWaits;
     }
 
@@ -215,6 +222,11 @@ public class PendingSend extends CompletableFuture<SendResult> {
     /** Returns the approximate size in memory and on the wire. */
     public int bytes() {
         return body.length + properties.length() + OVERHEAD_BYTES;
+    }
+
+    /** Returns the space that the send takes in the {@link SendBudget}. */
+    public final int bufferBytes() {
+        return Math.max(bytes(), minBufferBytes);
     }
 
     /** Returns how many sequence numbers the send uses. */

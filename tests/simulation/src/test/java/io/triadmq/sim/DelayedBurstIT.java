@@ -1,0 +1,44 @@
+package io.triadmq.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.triadmq.client.Message;
+import io.triadmq.client.produce.Producer;
+import io.triadmq.sim.kernel.Simulation;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("system")
+final class DelayedBurstIT {
+    /** The broker group needs more than the send timeout of 3 s for these. */
+    private static final int MESSAGES = 20_000;
+
+    @Test
+    void loopThatOutrunsTheBrokers_isSlowedDown_andNoSendTimesOut() {
+        Simulation.run(1, sim -> {
+            Cluster cluster = new Cluster(sim, new History.Setup(List.of(3), 1, false));
+            cluster.start();
+            sim.sleep(Duration.ofSeconds(10));
+            assertTrue(cluster.triad("triad topic create Reminders --queues 1").ok());
+            cluster.nodes().forEach(node -> cluster.logs.setLag(node.host, Duration.ofMillis(30)));
+            AtomicInteger stored = new AtomicInteger();
+
+            sim.newProcess("producer", Cluster.PRODUCER_HOST).run(() -> {
+                try (Producer producer = Producer.builder("shop")
+                        .nameServers(cluster.addresses())
+                        .build()) {
+                    for (int i = 0; i < MESSAGES; i++) {
+                        var _ = producer.sendAsync(new Message("Reminders", new byte[1]).withDelay(Duration.ofHours(1)))
+                                .thenRun(stored::incrementAndGet);
+                    }
+                }
+            });
+
+            assertEquals(MESSAGES, stored.get());
+        });
+    }
+}
