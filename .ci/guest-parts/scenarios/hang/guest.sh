@@ -1,0 +1,5 @@
+#!/bin/bash
+
+phase_hang() {
+    systemctl halt --force --force
+}
