@@ -261,8 +261,10 @@ public final class KeyIndex implements MessageKeys {
 
     /** Visits each record's later deliveries, and then the record itself. */
     private boolean visit(long[] positions, Visitor visitor) throws IOException {
+        // A continued search passes all earlier matches again, so they must not cost a seek each.
+        boolean anyMoved = positions.length == 1 || (positions.length > 1 && moves(positions).length > 0);
         for (long position : positions) {
-            if (!visitAll(moves(position), visitor) || !visitor.visit(position)) {
+            if ((anyMoved && !visitAll(moves(position), visitor)) || !visitor.visit(position)) {
                 return false;
             }
         }

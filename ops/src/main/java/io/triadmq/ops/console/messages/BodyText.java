@@ -3,6 +3,8 @@ package io.triadmq.ops.console.messages;
 import io.triadmq.client.ReceivedMessage;
 import io.triadmq.client.TriadClientException;
 import io.triadmq.protocol.message.CodecUnavailableException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
@@ -33,9 +35,14 @@ public final class BodyText {
     /** The body; empty unless it is UTF-8 without control characters other than white space. */
     public static Optional<String> text(ReceivedMessage message) {
         try {
-            String text = new String(message.body(), StandardCharsets.UTF_8);
+            String text = StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(message.body()))
+                    .toString();
             return Optional.of(text)
                     .filter(all -> all.chars().noneMatch(c -> c == 0xfffd || (c < ' ' && !Character.isWhitespace(c))));
+        } catch (CharacterCodingException _) {
+            return Optional.empty();
         } catch (TriadClientException e) { // one corrupt body must not fail a whole listing
             if (e.getCause() instanceof CodecUnavailableException) {
                 throw e;
