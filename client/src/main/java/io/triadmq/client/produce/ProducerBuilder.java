@@ -128,8 +128,7 @@ public final class ProducerBuilder {
     }
 
     /**
-     * The memory limit for messages in flight, at least 8 MiB; default 64 MiB. A delayed message, a request or a batch counts as
-     * at least 8 KiB.
+     * The memory limit for messages in flight, at least 8 MiB; default 64 MiB.
      *
      * @throws IllegalArgumentException if the value is out of range
      */

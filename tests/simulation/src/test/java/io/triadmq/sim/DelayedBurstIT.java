@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.triadmq.client.Message;
 import io.triadmq.client.produce.Producer;
+import io.triadmq.client.produce.ProducerBuilder;
 import io.triadmq.sim.kernel.Simulation;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -19,26 +21,34 @@ final class DelayedBurstIT {
 
     @Test
     void loopThatOutrunsTheBrokers_isSlowedDown_andNoSendTimesOut() {
-        Simulation.run(1, sim -> {
-            Cluster cluster = new Cluster(sim, new History.Setup(List.of(3), 1, false));
-            cluster.start();
-            sim.sleep(Duration.ofSeconds(10));
-            assertTrue(cluster.triad("triad topic create Reminders --queues 1").ok());
-            cluster.nodes().forEach(node -> cluster.logs.setLag(node.host, Duration.ofMillis(30)));
-            AtomicInteger stored = new AtomicInteger();
+        Simulation.run(1, sim -> assertEquals(MESSAGES, storedOf(sim, MESSAGES, UnaryOperator.identity())));
+    }
 
-            sim.newProcess("producer", Cluster.PRODUCER_HOST).run(() -> {
-                try (Producer producer = Producer.builder("shop")
-                        .nameServers(cluster.addresses())
-                        .build()) {
-                    for (int i = 0; i < MESSAGES; i++) {
-                        var _ = producer.sendAsync(new Message("Reminders", new byte[1]).withDelay(Duration.ofHours(1)))
-                                .thenRun(stored::incrementAndGet);
-                    }
+    @Test
+    void burstOfASenderThatCannotWait_isLimitedOnlyByItsBytes() {
+        Simulation.run(1, sim -> assertEquals(10_000, storedOf(sim, 10_000, ProducerBuilder::failWhenBufferFull)));
+    }
+
+    /** Sends delayed messages in a loop to one queue of a slow broker group. */
+    private static int storedOf(Simulation sim, int messages, UnaryOperator<ProducerBuilder> settings) {
+        Cluster cluster = new Cluster(sim, new History.Setup(List.of(3), 1, false));
+        cluster.start();
+        sim.sleep(Duration.ofSeconds(10));
+        assertTrue(cluster.triad("triad topic create Reminders --queues 1").ok());
+        cluster.nodes().forEach(node -> cluster.logs.setLag(node.host, Duration.ofMillis(30)));
+        AtomicInteger stored = new AtomicInteger();
+
+        sim.newProcess("producer", Cluster.PRODUCER_HOST).run(() -> {
+            try (Producer producer = settings.apply(Producer.builder("shop"))
+                    .nameServers(cluster.addresses())
+                    .build()) {
+                for (int i = 0; i < messages; i++) {
+                    var _ = producer.sendAsync(new Message("Reminders", new byte[1]).withDelay(Duration.ofHours(1)))
+                            .thenRun(stored::incrementAndGet);
                 }
-            });
-
-            assertEquals(MESSAGES, stored.get());
+            }
         });
+
+        return stored.get();
     }
 }

@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  * group ({@link NamedSends}).
  */
 public final class SendDispatcher {
+    private static final int MAX_UNBATCHED_SENDS = 8_192;
     /**
      * How long a caller waits beyond the deadline. A pipeline reports a timeout within a few ticks, so only a bug uses
      * this up.
@@ -62,6 +63,12 @@ public final class SendDispatcher {
     private final QueueChooser chooser;
     private final MessageEncoder pending;
     private final SendBudget budget;
+    /**
+     * Counts the asynchronous sends that need a request each, such as delayed messages. They leave more slowly, so a loop
+     * would fill the buffer with more of them than can be stored within the send timeout.
+     */
+    private final SendBudget unbatched = new SendBudget(MAX_UNBATCHED_SENDS);
+
     private final Callbacks callbacks;
     private final MessageSink sink;
 
@@ -131,7 +138,7 @@ public final class SendDispatcher {
         this.sink = sink;
         this.delayed = delayed;
         this.named = new NamedSends(runtime, cancel -> {
-            budget.take(cancel.bufferBytes());
+            budget.take(cancel.bytes());
             (cancel.isHalf() ? sink : delayed).send(cancel);
         });
         this.waiting = new WaitingSends(
@@ -316,7 +323,7 @@ public final class SendDispatcher {
             }
             acquire(send);
             if (closed) {
-                budget.release(send.bufferBytes());
+                budget.release(send.bytes());
                 throw closedRefusal();
             }
         } catch (SendRefusedException e) {
@@ -459,8 +466,10 @@ public final class SendDispatcher {
     private void acquire(PendingSend send) {
         try {
             boolean mayWait = !config.failWhenFull() && !callbacks.isCurrentThread();
-            long left = send.deadline() - ClientRuntime.monotonicMillis();
-            if (mayWait ? budget.acquire(send.bufferBytes(), left) : budget.tryAcquire(send.bufferBytes())) {
+            if (mayWait && send.isAlone() && !send.callerWaits()) {
+                awaitSlot(send);
+            }
+            if (mayWait ? budget.acquire(send.bytes(), millisLeft(send)) : budget.tryAcquire(send.bytes())) {
                 return;
             }
         } catch (InterruptedException e) {
@@ -469,7 +478,21 @@ public final class SendDispatcher {
         throw new SendRefusedException(
                 Reason.BUFFER_FULL,
                 SendRefusedException.NO_CODE,
-                "the buffer of " + config.maxBufferBytes() + " bytes has no room for " + send.bufferBytes() + " more");
+                "the buffer of " + config.maxBufferBytes() + " bytes has no room for " + send.bytes() + " more");
+    }
+
+    private void awaitSlot(PendingSend send) throws InterruptedException {
+        if (!unbatched.acquire(1, millisLeft(send))) {
+            throw new SendRefusedException(
+                    Reason.BUFFER_FULL,
+                    SendRefusedException.NO_CODE,
+                    MAX_UNBATCHED_SENDS + " delayed messages, requests or batches have no outcome yet");
+        }
+        send.holdSlot(unbatched);
+    }
+
+    private static long millisLeft(PendingSend send) {
+        return send.deadline() - ClientRuntime.monotonicMillis();
     }
 
     public static SendResult await(PendingSend send) {

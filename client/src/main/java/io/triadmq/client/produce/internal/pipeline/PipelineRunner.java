@@ -204,7 +204,7 @@ public final class PipelineRunner implements PipelineOutlet {
             for (PendingSend message : batch) {
                 interrupted |= Thread.interrupted(); // clears an interrupt left by the previous call
                 message.publish();
-                bytes += message.bufferBytes();
+                bytes += message.bytes();
             }
             shared.budget().release(bytes);
             if (interrupted) {
@@ -333,7 +333,7 @@ public final class PipelineRunner implements PipelineOutlet {
         if (message.callerWaits()) {
             gatherer.callerReturns();
             message.publish(); // only wakes the caller; runs no application code
-            shared.budget().release(message.bufferBytes());
+            shared.budget().release(message.bytes());
         } else {
             finished.add(message);
         }

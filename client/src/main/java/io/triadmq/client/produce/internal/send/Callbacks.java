@@ -63,7 +63,7 @@ public final class Callbacks implements Executor, AutoCloseable {
     public void publish(PendingSend message, SendBudget budget) {
         Runnable report = () -> {
             message.publish();
-            budget.release(message.bufferBytes());
+            budget.release(message.bytes());
         };
         if (message.callerWaits()) {
             report.run();

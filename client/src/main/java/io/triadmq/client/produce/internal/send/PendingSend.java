@@ -24,11 +24,6 @@ import org.jspecify.annotations.Nullable;
 public class PendingSend extends CompletableFuture<SendResult> {
     /** What a message costs in memory besides its bytes: this object, the future's callback, queue nodes. */
     public static final int OVERHEAD_BYTES = 200;
-    /**
-     * The least buffer space of a message that needs a request of its own. Such messages leave more slowly, so a default
-     * buffer holds only 8,192 of them. Further senders then wait, instead of filling it with messages that time out.
-     */
-    private static final int OWN_REQUEST_BYTES = 8 << 10;
 
     /** With less time than this a fence and another attempt after it have no chance. */
     private static final long SHORTEST_SETTLING_MILLIS = 100;
@@ -41,7 +36,8 @@ public class PendingSend extends CompletableFuture<SendResult> {
     private final long bornTimestamp;
     private final long deadline;
     private final boolean callerWaits;
-    private final int minBufferBytes;
+    /** The budget in which this send holds one unit until it has an outcome. */
+    private @Nullable SendBudget slots;
 
     /** When to fence, to find the outcome of unanswered attempts. Owned by the pipeline. */
     private long settleFrom;
@@ -123,7 +119,6 @@ public class PendingSend extends CompletableFuture<SendResult> {
         this.deadline = deadline;
         this.settleFrom = settleFrom;
         this.alone = alone;
-        this.minBufferBytes = alone ? OWN_REQUEST_BYTES : 0;
         this.callerWaits = callerWaits;
     }
 
@@ -224,11 +219,6 @@ public class PendingSend extends CompletableFuture<SendResult> {
         return body.length + properties.length() + OVERHEAD_BYTES;
     }
 
-    /** Returns the space that the send takes in the {@link SendBudget}. */
-    public final int bufferBytes() {
-        return Math.max(bytes(), minBufferBytes);
-    }
-
     /** Returns how many sequence numbers the send uses. */
     public int numbers() {
         return 1;
@@ -298,7 +288,16 @@ public class PendingSend extends CompletableFuture<SendResult> {
         outcome = signal;
     }
 
+    /** Makes the outcome release one unit of this budget, which the caller has acquired. */
+    public void holdSlot(SendBudget budget) {
+        slots = budget;
+    }
+
     private void reportOutcome() {
+        if (slots != null) {
+            slots.release(1);
+            slots = null;
+        }
         if (outcome != null) {
             outcome.complete(null);
         }

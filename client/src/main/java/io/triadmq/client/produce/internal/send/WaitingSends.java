@@ -163,7 +163,7 @@ public final class WaitingSends {
             held.messages -= send.numbers();
             heldBytes -= send.bytes();
             send.stopWaiting(-1);
-            budget.take(send.bufferBytes()); // Until its callback has returned, which a closing producer waits for.
+            budget.take(send.bytes()); // Until its callback has returned, which a closing producer waits for.
         }
         return taken;
     }
