@@ -128,4 +128,7 @@ public record Feature(int level) {
 
     /** FIFO topics and orderly consumer groups order every POP consumer, without a default retry limit. An older leader would not. */
     public static final Feature ORDER_BY_DEFAULT = new Feature(9);
+
+    /** A POP response has more than 32 messages. An older leader would repeat only 32 of them after a lost response. */
+    public static final Feature LARGE_POP_BATCHES = new Feature(9);
 }

@@ -36,6 +36,10 @@ public final class DeliveryPolicies {
                 : DeliveryPolicy.literal(group, asked);
     }
 
+    boolean allowsLargeBatches() {
+        return level.allows(Feature.LARGE_POP_BATCHES);
+    }
+
     private TopicKind kindOf(TopicSettings topic) {
         if (TopicAttributes.isFifo(topic.attributes())) {
             return TopicKind.FIFO;

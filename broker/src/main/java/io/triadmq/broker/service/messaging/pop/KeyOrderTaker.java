@@ -52,24 +52,26 @@ final class KeyOrderTaker {
         if (!withoutKey.isEmpty()) {
             return open.isIdle() ? addKeys(validated, key, open, popTime, withoutKey) : null;
         }
-        RedeliveryReader.Redelivery again =
-                dueLeases.repeatable(validated, queue).isEmpty()
-                        ? redeliveries.readAgain(
-                                validated,
-                                key,
-                                open,
-                                popTime,
-                                dueLeases.due(validated, key, open, popTime, max),
-                                RedeliveryCause.LEASE_ENDED)
-                        : redeliveries.readAgain(
-                                validated,
-                                key,
-                                open,
-                                popTime,
-                                dueLeases.unheard(validated, key, open, max),
-                                RedeliveryCause.RESPONSE_LOST);
+        boolean isNew = dueLeases.repeatable(validated, queue).isEmpty();
+        RedeliveryReader.Redelivery again = isNew
+                ? redeliveries.readAgain(
+                        validated,
+                        key,
+                        open,
+                        popTime,
+                        dueLeases.due(validated, key, open, popTime, max),
+                        RedeliveryCause.LEASE_ENDED)
+                : redeliveries.readAgain(
+                        validated,
+                        key,
+                        open,
+                        popTime,
+                        dueLeases.unheard(validated, key, open, max),
+                        RedeliveryCause.RESPONSE_LOST);
         KeyedBatch offered = new KeyedBatch(validated.policy().order(), again.leases(), again.records());
-        boolean readsOn = again.leases().size() < max
+        // New messages in a repeated response could crowd out the lost leases of other queues.
+        boolean readsOn = isNew
+                && again.leases().size() < max
                 && again.records().length < Offer.MAX_BYTES / 2
                 && !limit.stopsLookahead(group, queue);
         QueueReader.Batch read = readsOn ? newMessages.readNew(validated, key, open, KEYS_PER_ENTRY) : null;

@@ -279,7 +279,8 @@ public final class PopService {
         GroupSettings effective = settings == null ? GroupSettings.defaults(group) : settings;
         DeliveryPolicy policy = policies.of(effective, topic, request.askedOrder());
         boolean byKey = policy.isByKey();
-        int maxMessages = byKey && isOrderedPush(request) ? 1 : MAX_LARGE_BATCH;
+        int limit = policies.allowsLargeBatches() ? MAX_LARGE_BATCH : MAX_MESSAGES;
+        int maxMessages = byKey && isOrderedPush(request) ? 1 : limit;
         String attempt = request.attemptId();
         boolean repeatable = request.ordered() || byKey || request.selfContained();
         // A retry topic is created with its first message, which a start at the end would skip.

@@ -133,6 +133,16 @@ final class OrderPerKeyTest {
     }
 
     @Test
+    void repeatedResponse_takesNoNewMessage_soThatThePopHasRoomForItsOtherQueues() throws Exception {
+        orders.send(List.of("a"));
+        expect("lost", 0);
+        orders.send(List.of("b"));
+
+        expect("lost", 0);
+        expect("next", 1);
+    }
+
+    @Test
     void switchFromQueueOrder_freesOtherKeysAtOnce_andKeepsTheBatchInOrder() throws Exception {
         orders.order = KeyedQueue.Order.QUEUE;
         orders.send(List.of("a", "a", "b"));
