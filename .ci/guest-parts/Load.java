@@ -19,7 +19,8 @@ final class Load {
     private static final String TOPIC = "Load";
     private static final int KEYS = 4;
     private static final int MESSAGES_PER_KEY = 20_000;
-    private static final Duration PAUSE = Duration.ofMillis(50);
+    private static final Duration PAUSE = Duration.ofMillis(20);
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final PrintStream record = System.out;
@@ -35,10 +36,7 @@ final class Load {
 
     /** Each key has one send in flight, so the order of its acknowledged messages is that of their numbers. */
     private void send(String run) throws InterruptedException {
-        try (Producer producer = Producer.builder("load")
-                .sendTimeout(TIMEOUT)
-                .attemptTimeout(Duration.ofSeconds(10))
-                .build()) {
+        try (Producer producer = Producer.builder("load").sendTimeout(TIMEOUT).build()) {
             List<Thread> senders = new ArrayList<>();
             for (int i = 0; i < KEYS; i++) {
                 String key = run + "-" + i;
@@ -60,7 +58,7 @@ final class Load {
                     Thread.sleep(PAUSE);
                 } catch (TriadClientException e) {
                     System.err.println("not acknowledged: " + body + ": " + e.getMessage());
-                    Thread.sleep(Duration.ofSeconds(3));
+                    Thread.sleep(RETRY_PAUSE);
                 }
             }
         } catch (InterruptedException _) {
@@ -76,7 +74,7 @@ final class Load {
                 return;
             } catch (TriadClientException e) {
                 System.err.println("not read: " + e.getMessage());
-                Thread.sleep(Duration.ofSeconds(3));
+                Thread.sleep(RETRY_PAUSE);
             }
         }
     }
@@ -86,7 +84,7 @@ final class Load {
                 PullConsumer.builder("load").requestTimeout(TIMEOUT).build()) {
             List<MessageQueue> queues = consumer.queues(TOPIC);
             while (queues.isEmpty()) {
-                Thread.sleep(Duration.ofSeconds(3));
+                Thread.sleep(RETRY_PAUSE);
                 queues = consumer.queues(TOPIC);
             }
             write("read-begin");

@@ -9,7 +9,11 @@
 BOOT_SECONDS=240
 # The time beyond a phase's limit in which the agent can still print the guest's logs.
 GRACE_SECONDS=45
-accelerator=${GUEST_ACCEL:-kvm:tcg}
+# An emulated JVM misses the fixed timeouts of the product, such as the 2 s in which "triad status" expects an answer. So an emulated
+# guest's clock runs slower than the host's by this factor, and the guest sees a machine that is faster by the same factor.
+SLOWDOWN=5
+FAKETIME_LIBRARY=/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1
+accelerator=${GUEST_ACCEL:-$([ -w /dev/kvm ] && echo kvm || echo tcg)}
 qemu=''
 
 prepare_root() {
@@ -17,6 +21,7 @@ prepare_root() {
     for tool in qemu-system-x86_64 qemu-img mkfs.ext4 java; do
         command -v "$tool" >/dev/null || fail "$tool is missing; the comment of .ci/guest lists what it needs"
     done
+    [ -f "$FAKETIME_LIBRARY" ] || fail "libfaketime is missing; the comment of .ci/guest lists what it needs"
     jdk=${JAVA_HOME:-$(dirname "$(dirname "$(realpath "$(command -v java)")")")}
     root=$checkout/target/guest/root-$(cat "$parts/build-root" "$jdk/release" | sha256sum | cut -c 1-12)
     [ ! -f "$root/root.img" ] || return 0
@@ -34,20 +39,25 @@ cut_power() {
     [ -n "$qemu" ] || return 0
     kill -KILL "$qemu" 2>/dev/null || true
     wait "$qemu" 2>/dev/null || true
+    rm -f /dev/shm/{faketime_shm,sem.faketime_sem}_"$qemu"
     qemu=''
 }
 
 power_on() { # phase, time limit, backing disk
-    local files=$run/$1 format=qcow2
+    local files=$run/$1 format=qcow2 seconds=$2 clock=()
     [[ $3 = *.qcow2 ]] || format=raw
+    if [ "$accelerator" = tcg ]; then
+        seconds=$(($2 / SLOWDOWN))
+        clock=("LD_PRELOAD=$FAKETIME_LIBRARY" "FAKETIME=+0 x$((1000 / SLOWDOWN))e-3" FAKETIME_DONT_FAKE_MONOTONIC=0)
+    fi
     qemu-img create -q -f qcow2 -b "$3" -F "$format" "$files.qcow2"
     : >"$files.log"
     # With --pdeathsig, QEMU also ends if this script is killed.
-    setpriv --pdeathsig KILL qemu-system-x86_64 -nodefaults -display none -nic none -no-reboot \
+    setpriv --pdeathsig KILL env "${clock[@]}" qemu-system-x86_64 -nodefaults -display none -nic none -no-reboot \
         -machine "accel=$accelerator" -cpu Westmere -smp 2 -m 6G -device virtio-rng-pci \
         -kernel "$root/vmlinuz" -initrd "$root/initrd.img" \
         -append "root=/dev/vda rw console=ttyS0 quiet mitigations=off panic=-1 fsck.mode=skip systemd.show_status=false
-            systemd.journald.forward_to_console=1 guest.scenario=$scenario guest.phase=$1 guest.seconds=$2" \
+            systemd.journald.forward_to_console=1 guest.scenario=$scenario guest.phase=$1 guest.seconds=$seconds" \
         -drive "file=$files.qcow2,format=qcow2,if=virtio,cache=unsafe" -drive "file=$run/input.img,format=raw,if=virtio,readonly=on" \
         -serial "file:$files.console" -serial "file:$files.log" -serial "file:$files.record" </dev/null >"$files.qemu" 2>&1 9>&- &
     qemu=$!

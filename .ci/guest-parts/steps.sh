@@ -35,10 +35,10 @@ adapted() { # what differs from the page, and why
 # For commands with a fixed timeout, which a cold JVM can miss under emulation.
 retry() { # command...
     local attempt
-    for attempt in 1 2 3 4 5; do
+    for attempt in 1 2 3; do
         "$@" && return
         echo "attempt $attempt has failed: $*"
-        sleep 5
+        sleep 1
     done
     return 1
 }
@@ -54,9 +54,27 @@ seed_class_archive() { # cache directory of the release on the PATH
     /input/parts/load seed /input/classes.jsa "$1"
 }
 
-# Prints the HTTP response of a broker's metrics port, or nothing. This saves the start of a JVM.
-ask_broker() { # host, path
-    { printf 'GET %s HTTP/1.0\r\n\r\n' "$2" >&3 && timeout 30 cat <&3; } 2>/dev/null 3<>"/dev/tcp/$1/5557" || true
+# Prints the HTTP response, or nothing. This saves the start of a JVM.
+http() { # host:port, method and path, [header], [body]
+    local body=${4:-}
+    {
+        printf '%s\r\n' "$2 HTTP/1.0" "Host: $1" "Origin: http://$1" "Connection: close" "Content-Length: ${#body}" ${3:+"$3"} '' >&3 &&
+            printf %s "$body" >&3 && timeout 30 cat <&3
+    } 2>/dev/null 3<>"/dev/tcp/${1/://}" || true
+}
+
+is_ok() { # host:port, path
+    [[ $(http "$1" "GET $2") = HTTP/1.?' 200'* ]]
+}
+
+leads() { # a broker's host
+    http "$1:5557" 'GET /metrics' | grep -E '^triad_leader[{].*[}] 1' >/dev/null
+}
+
+# A JVM silently starts without an archive that it cannot read or trust.
+require_class_archive() { # process id, cache directory
+    grep -qF " $2/classes/" "/proc/$1/maps" || die "the process $1 uses no class archive from $2"
+    echo "the process $1 uses the class archive in $2"
 }
 
 create_load_topic() {
@@ -74,7 +92,7 @@ await_acks() { # how many more
     local wanted=$(($(wc -l </run/acks) + $1))
     while [ "$(wc -l </run/acks)" -lt "$wanted" ]; do
         kill -0 "$load" || die "the load has ended"
-        sleep 1
+        sleep 0.3
     done
     echo "$(wc -l </run/acks) messages are acknowledged, and $(grep -c '^not acknowledged' /run/load.log || true) sends have failed"
 }
@@ -92,7 +110,7 @@ read_back() {
 # The client keeps its certificate, so only the broker's authentication can refuse it. A timeout is no refusal.
 is_refused_without_credentials() {
     local answer
-    answer=$(env -u TRIAD_ACCESS_KEY -u TRIAD_SECRET_KEY triad message send Load anonymous --timeout 90 2>&1) &&
+    answer=$(env -u TRIAD_ACCESS_KEY -u TRIAD_SECRET_KEY triad message send Load anonymous --timeout 30 2>&1) &&
         die "a client without credentials has sent a message: $answer"
     echo "without credentials: $answer"
     grep -qF TRIAD_ACCESS_KEY <<<"$answer"

@@ -1,3 +1,3 @@
 #!/bin/bash
-# The guest's kernel halts, so .ci/guest must kill QEMU 50 s after the boot, print the console, and exit with 1.
-phase hang 5
+# The guest's kernel halts, so .ci/guest must kill QEMU 60 s after the boot, print the console, and exit with 1.
+phase hang 15

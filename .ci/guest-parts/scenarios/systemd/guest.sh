@@ -21,9 +21,8 @@ write_files() {
     seed_class_archive "$HOME/.cache/triadmq"
     printed 'triad init'
     rm -r cluster
-    adapted "triad init ran again with one NameServer and longer timeouts"
-    triad init --hosts mq1,mq2,mq3 --namesrvs 1 --dir cluster -D electionTimeout=10000 -D syncFlushTimeout=30000
-    echo nodeSilenceMillis=60000 >>cluster/mq1/namesrv.properties
+    adapted "triad init ran again with one NameServer and electionTimeout=2000"
+    triad init --hosts mq1,mq2,mq3 --namesrvs 1 --dir cluster -D electionTimeout=2000
 }
 
 # The addresses of mq2 and mq3 come before the units at each boot.
@@ -53,26 +52,48 @@ install_hosts() {
     adapted "the units use only the C1 compiler, and get a class archive that the host has created"
     mkdir -p /etc/systemd/system/triadmq-.service.d
     printf '%s\n' '[Service]' Environment=JAVA_OPT_EXT=-XX:TieredStopAtLevel=1 >/etc/systemd/system/triadmq-.service.d/emulation.conf
+    printf '%s\n' '[Service]' Environment=JAVA_HOME=/opt/java >/etc/systemd/system/triadmq-.service.d/java.conf
+    sudo systemctl daemon-reload
     PATH=/opt/triadmq/bin:$PATH seed_class_archive /var/cache/triadmq-triadmq
     printed 'sudo sh mq1/install.sh'
     sudo sh mq2/install.sh
     sudo sh mq3/install.sh
+    # The page says that a second run is safe.
+    sudo sh mq1/install.sh
     rm -r mq1 mq2 mq3
 }
 
 await_ready_brokers() {
     local host
     for host in mq1 mq2 mq3; do
-        until [[ $(ask_broker "$host" /readyz) = HTTP/1.?' 200'* ]]; do sleep 3; done
+        until is_ok "$host:5557" /readyz; do sleep 0.5; done
     done
     echo "all brokers are ready"
 }
 
-restart_under_load() { # unit
-    echo "restarting $1"
-    systemctl restart "$1"
+leading_unit() {
+    local node=0
+    until leads "mq$((node + 1))"; do node=$(((node + 1) % 3)); done
+    echo "triadmq-broker-a-n$node"
+}
+
+restart_leader() {
+    local unit began=$SECONDS
+    unit=$(leading_unit)
+    echo "restarting the leader $unit"
+    systemctl restart "$unit"
+    echo "the restart has taken $((SECONDS - began)) s of the guest's clock"
     await_ready_brokers
-    await_acks 100
+}
+
+crash_leader() {
+    local unit
+    unit=$(leading_unit)
+    echo "killing the leader $unit"
+    systemctl kill --signal KILL "$unit"
+    until [ "$(systemctl show --property NRestarts --value "$unit")" = 1 ]; do sleep 1; done
+    echo "systemd has restarted $unit"
+    await_ready_brokers
 }
 
 phase_install() {
@@ -86,12 +107,13 @@ phase_install() {
     retry printed 'triad status'
     retry printed 'triad topic create'
     retry printed 'triad group create'
-    retry triad message send Orders hello --timeout 90
+    retry triad message send Orders hello --timeout 30
     create_load_topic
     retry is_refused_without_credentials
     start_load
     await_acks 100
-    restart_under_load triadmq-broker-a-n0
+    restart_leader
+    await_acks 100
     stop_load
     reboot_afterwards
 }
@@ -118,7 +140,10 @@ phase_control_check() {
 }
 
 phase_check() {
-    phase_control_check
+    load_credentials
+    await_ready_brokers
+    crash_leader
+    read_back
     # For the next boot. With the default interval of 500 ms, a cut just after an fsync would lose nothing.
     adapted "the control run has flushDiskType=ASYNC_FLUSH and flushIntervalCommitLog=60000"
     local file
@@ -127,4 +152,5 @@ phase_check() {
         printf '%s\n' flushDiskType=ASYNC_FLUSH flushIntervalCommitLog=60000 >>"$file"
     done
     sync
+    require_class_archive "$(systemctl show --property MainPID --value triadmq-broker-a-n0)" /var/cache/triadmq-triadmq
 }

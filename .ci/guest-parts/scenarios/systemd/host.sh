@@ -1,12 +1,16 @@
 #!/bin/bash
 # Installs a secure cluster with the commands of install.md. Nothing starts the units after a boot but systemd.
-phase install 900
+phase install 1200
+# shellcheck disable=SC2154 # .ci/guest sets it
+journal=$run/install.console
+grep -a ': ready to stop: ' "$journal" || fail "ExecStop has not prepared the leader's stop"
+! grep -aE 'triadmq-.*[.]service: .*(timed out|Failed with result)' "$journal" || fail "a unit has failed, or has not stopped in time"
 phase cut1 360
 phase cut2 360
 phase cut3 360
 phase cut4 360
 phase cut5 360
-phase check 420
+phase check 600
 require_intact install cut{1..5} check
 report_commands install.md
 
