@@ -58,7 +58,7 @@ power_on() { # phase, time limit, backing disk
         -machine "accel=$accelerator" -cpu Westmere -smp 2 -m 6G -device virtio-rng-pci \
         -kernel "$root/vmlinuz" -initrd "$root/initrd.img" \
         -append "root=/dev/vda rw console=ttyS0 quiet mitigations=off panic=-1 fsck.mode=skip systemd.show_status=false
-            systemd.mask=apparmor.service systemd.mask=ldconfig.service cryptomgr.notests
+            systemd.mask=apparmor.service systemd.mask=ldconfig.service cryptomgr.notests tsc=reliable
             systemd.journald.forward_to_console=1 guest.scenario=$scenario guest.phase=$1 guest.seconds=$seconds" \
         -drive "file=$files.qcow2,format=qcow2,if=virtio,cache=unsafe" -drive "file=$run/input.img,format=raw,if=virtio,readonly=on" \
         -serial "file:$files.console" -serial "file:$files.log" -serial "file:$files.record" </dev/null >"$files.qemu" 2>&1 9>&- &

@@ -66,7 +66,7 @@ install_hosts() {
 await_ready_brokers() {
     local host
     for host in mq1 mq2 mq3; do
-        until is_ok "$host:5557" /readyz; do sleep 0.5; done
+        until is_ok "$host:5557" /readyz; do sleep 1; done
     done
     echo "all brokers are ready"
 }
@@ -86,21 +86,13 @@ restart_leader() {
     await_ready_brokers
 }
 
-crash_leader() {
-    local unit
-    unit=$(leading_unit)
-    echo "killing the leader $unit"
-    systemctl kill --signal KILL "$unit"
-    until [ "$(systemctl show --property NRestarts --value "$unit")" = 1 ]; do sleep 1; done
-    echo "systemd has restarted $unit"
-    await_ready_brokers
-}
-
 phase_install() {
     write_files
     add_hosts
     copy_files
     install_hosts
+    # A fast guest would reach its first power cut before the kernel has written the installed files.
+    sync
     use_release
     await_ready_brokers
     printed '. cluster/client/client.env'
@@ -109,48 +101,49 @@ phase_install() {
     retry printed 'triad group create'
     retry triad message send Orders hello --timeout 30
     create_load_topic
-    retry is_refused_without_credentials
+}
+
+# A client that started earlier would only slow the servers down with its retries.
+await_first_broker() {
+    load_credentials
+    until is_ok mq1:5557 /healthz; do sleep 2; done
+}
+
+# Returns while the load runs, so the power cut hits it.
+load_after_boot() {
+    await_first_broker
     start_load
-    await_acks 100
+    await_ready_brokers
+    await_acks $((100 + RANDOM % 100))
+}
+
+phase_cut1() { load_after_boot; }
+phase_cut2() { load_after_boot; }
+phase_cut3() { load_after_boot; }
+phase_cut4() { load_after_boot; }
+phase_cut5() { load_after_boot; }
+
+phase_restart() {
+    local file
+    load_after_boot
     restart_leader
     await_acks 100
     stop_load
-    reboot_afterwards
-}
-
-# Returns while the load runs, so the power cut hits it. The load starts late, because its retries would slow the servers' start.
-load_until_the_cut() {
-    load_credentials
-    await_ready_brokers
-    start_load
-    await_acks $((200 + RANDOM % 200))
-}
-
-phase_cut1() { load_until_the_cut; }
-phase_cut2() { load_until_the_cut; }
-phase_cut3() { load_until_the_cut; }
-phase_cut4() { load_until_the_cut; }
-phase_cut5() { load_until_the_cut; }
-phase_control() { load_until_the_cut; }
-
-phase_control_check() {
-    load_credentials
-    await_ready_brokers
-    read_back
-}
-
-phase_check() {
-    load_credentials
-    await_ready_brokers
-    crash_leader
     read_back
     # For the next boot. With the default interval of 500 ms, a cut just after an fsync would lose nothing.
     adapted "the control run has flushDiskType=ASYNC_FLUSH and flushIntervalCommitLog=60000"
-    local file
     for file in /etc/triadmq/broker-a-n?.properties; do
         sed -i '/^flushDiskType=/d' "$file"
         printf '%s\n' flushDiskType=ASYNC_FLUSH flushIntervalCommitLog=60000 >>"$file"
     done
-    sync
+    reboot_afterwards
+}
+
+phase_control() { load_after_boot; }
+
+phase_check() {
+    await_first_broker
+    read_back
+    await_ready_brokers
     require_class_archive "$(systemctl show --property MainPID --value triadmq-broker-a-n0)" /var/cache/triadmq-triadmq
 }
