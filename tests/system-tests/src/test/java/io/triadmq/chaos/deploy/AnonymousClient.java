@@ -18,6 +18,7 @@ import javax.net.ssl.X509TrustManager;
 /**
  * A program that tries ports of one host with no certificate and no password, with and without TLS. It prints a line for each
  * request that was served. Its arguments are the host and the ports. {@link Outsider} runs it on another {@link Machine}.
+ * {@code .ci/guest} compiles this file alone, so it uses only the JDK.
  */
 final class AnonymousClient {
     private static final int TIMEOUT_MILLIS = 10_000;

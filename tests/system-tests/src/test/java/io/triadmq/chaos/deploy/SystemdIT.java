@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>The test runs {@code triad init}, {@code install.sh}, {@code systemd-analyze verify}, and the units' commands on
  * three hosts. It then checks a first client of both kinds, a client without credentials on each port, and
- * {@code /readyz} without a majority.
+ * {@code /readyz} without a majority. {@code .ci/guest systemd} runs the units under systemd, but on one host.
  */
 @Tag("long")
 final class SystemdIT {
