@@ -53,21 +53,11 @@ final class KeyOrderTaker {
             return open.isIdle() ? addKeys(validated, key, open, popTime, withoutKey) : null;
         }
         boolean isNew = dueLeases.repeatable(validated, queue).isEmpty();
-        RedeliveryReader.Redelivery again = isNew
-                ? redeliveries.readAgain(
-                        validated,
-                        key,
-                        open,
-                        popTime,
-                        dueLeases.due(validated, key, open, popTime, max),
-                        RedeliveryCause.LEASE_ENDED)
-                : redeliveries.readAgain(
-                        validated,
-                        key,
-                        open,
-                        popTime,
-                        dueLeases.unheard(validated, key, open, max),
-                        RedeliveryCause.RESPONSE_LOST);
+        List<Lease> leases = isNew
+                ? dueLeases.due(validated, key, open, popTime, max)
+                : dueLeases.unheard(validated, key, open, max);
+        RedeliveryCause cause = isNew ? RedeliveryCause.LEASE_ENDED : RedeliveryCause.RESPONSE_LOST;
+        RedeliveryReader.Redelivery again = redeliveries.readAgain(validated, key, open, popTime, leases, cause);
         KeyedBatch offered = new KeyedBatch(validated.policy().order(), again.leases(), again.records());
         // New messages in a repeated response could crowd out the lost leases of other queues.
         boolean readsOn = isNew
