@@ -10,6 +10,7 @@ import io.triadmq.sim.kernel.Simulation;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,40 @@ final class DelayedBurstIT {
         Simulation.run(1, sim -> assertEquals(10_000, storedOf(sim, 10_000, ProducerBuilder::failWhenBufferFull)));
     }
 
+    @Test
+    void brokerGroupThatHangs_holdsUpNoDelayedSendToAnother() {
+        Simulation.run(1, sim -> {
+            Cluster cluster = new Cluster(sim, new History.Setup(List.of(3, 1), 1, false));
+            cluster.start();
+            sim.sleep(Duration.ofSeconds(10));
+            assertTrue(cluster.triad("triad topic create Hung --queues 1 -g broker-a")
+                    .ok());
+            assertTrue(cluster.triad("triad topic create Healthy --queues 1 -g broker-b")
+                    .ok());
+            cluster.nodes().subList(0, 3).forEach(node -> cluster.logs.setLag(node.host, Duration.ofSeconds(10)));
+            AtomicLong waitedMillis = new AtomicLong(Long.MAX_VALUE);
+
+            sim.newProcess("producer", Cluster.PRODUCER_HOST).run(() -> {
+                try (Producer producer = Producer.builder("shop")
+                        .nameServers(cluster.addresses())
+                        .build()) {
+                    for (int i = 0; i < 8_192; i++) {
+                        var _ = producer.sendAsync(reminder("Hung"));
+                    }
+                    long start = sim.millis();
+                    var _ = producer.sendAsync(reminder("Healthy"))
+                            .thenRun(() -> waitedMillis.set(sim.millis() - start));
+                }
+            });
+
+            assertTrue(waitedMillis.get() < 500, waitedMillis + " ms of simulated time");
+        });
+    }
+
+    private static Message reminder(String topic) {
+        return new Message(topic, new byte[1]).withDelay(Duration.ofHours(1));
+    }
+
     /** Sends delayed messages in a loop to one queue of a slow broker group. */
     private static int storedOf(Simulation sim, int messages, UnaryOperator<ProducerBuilder> settings) {
         Cluster cluster = new Cluster(sim, new History.Setup(List.of(3), 1, false));
@@ -43,8 +78,7 @@ final class DelayedBurstIT {
                     .nameServers(cluster.addresses())
                     .build()) {
                 for (int i = 0; i < messages; i++) {
-                    var _ = producer.sendAsync(new Message("Reminders", new byte[1]).withDelay(Duration.ofHours(1)))
-                            .thenRun(stored::incrementAndGet);
+                    var _ = producer.sendAsync(reminder("Reminders")).thenRun(stored::incrementAndGet);
                 }
             }
         });

@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -65,9 +66,10 @@ public final class SendDispatcher {
     private final SendBudget budget;
     /**
      * Counts the asynchronous sends that need a request each, such as delayed messages. They leave more slowly, so a loop
-     * would fill the buffer with more of them than can be stored within the send timeout.
+     * would fill the buffer with more of them than can be stored within the send timeout. Each broker group has its
+     * own count, so one that hangs does not hold up the others.
      */
-    private final SendBudget unbatched = new SendBudget(MAX_UNBATCHED_SENDS);
+    private final Map<String, SendBudget> unbatchedByGroup = new ConcurrentHashMap<>();
 
     private final Callbacks callbacks;
     private final MessageSink sink;
@@ -482,11 +484,14 @@ public final class SendDispatcher {
     }
 
     private void awaitSlot(PendingSend send) throws InterruptedException {
+        String group = send.queue().brokerName();
+        SendBudget unbatched = unbatchedByGroup.computeIfAbsent(group, _ -> new SendBudget(MAX_UNBATCHED_SENDS));
         if (!unbatched.acquire(1, millisLeft(send))) {
             throw new SendRefusedException(
                     Reason.BUFFER_FULL,
                     SendRefusedException.NO_CODE,
-                    MAX_UNBATCHED_SENDS + " delayed messages, requests or batches have no outcome yet");
+                    MAX_UNBATCHED_SENDS + " delayed messages, requests or batches to " + group
+                            + " have no outcome yet");
         }
         send.holdSlot(unbatched);
     }
