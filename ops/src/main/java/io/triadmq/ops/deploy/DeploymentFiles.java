@@ -132,6 +132,11 @@ public final class DeploymentFiles {
                         node.isBroker() ? "mqbroker" : "mqnamesrv",
                         "broker",
                         node.isBroker(),
+                        "localNameServer",
+                        topology.on(node.host()).stream()
+                                .filter(other -> !other.isBroker())
+                                .map(Node::name)
+                                .toList(),
                         "brokersOnHost",
                         sharesHeap ? List.of(brokers) : List.of(),
                         "heap",

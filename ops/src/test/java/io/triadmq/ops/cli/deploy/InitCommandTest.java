@@ -66,6 +66,16 @@ final class InitCommandTest {
     }
 
     @Test
+    void broker_stopsBeforeTheNameServerOfItsHost() throws IOException {
+        assertEquals(ExitCode.OK, init("--hosts=a,b,c", "--namesrvs=1"), err::toString);
+
+        String after = "\nAfter=triadmq-namesrv.service\n";
+        assertTrue(Files.readString(file("a/triadmq-broker-a-n0.service")).contains(after));
+        assertFalse(Files.readString(file("a/triadmq-namesrv.service")).contains(after));
+        assertFalse(Files.readString(file("b/triadmq-broker-a-n1.service")).contains(after));
+    }
+
+    @Test
     void newCluster_isSecureWithoutAnOption_andStaysSo() throws IOException {
         assertEquals(ExitCode.OK, init("--hosts=a,b,c"), err::toString);
         assertTrue(out.toString().contains(". " + file("client/client.env")), out::toString);
