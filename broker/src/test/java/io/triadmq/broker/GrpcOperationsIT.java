@@ -227,16 +227,14 @@ final class GrpcOperationsIT {
     @Test
     void readerOfAnotherGroupsDeadLetters_getsItsRetries() throws Exception {
         RootClient.execute(cluster.group(0), WireClient.send("%DLQ%other", 0, "letter", ""));
-        GrpcConsumer reader = new GrpcConsumer(orders.client, group, "%DLQ%other");
+        // Its own client, because a retry of a client's other topic ends that client's polls early.
+        GrpcConsumer reader = new GrpcConsumer(GrpcClient.of(cluster.group(0), 0), group, "%DLQ%other");
         expect(reader, "letter");
         expect(orders);
         resend("Orders", "o1");
         resend("TopicOfTheOtherGroup", "resent");
 
-        // The retry of the client's other topic may end one poll early.
-        List<Message> early = reader.receive(reader.simple().setLongPollingTimeout(GrpcConsumer.millis(5_000)))
-                .ok();
-        assertEquals(List.of("resent"), GrpcConsumer.bodies(early.isEmpty() ? expect(reader, "resent") : early));
+        expect(reader, "resent");
         expect(orders, "o1");
     }
 
