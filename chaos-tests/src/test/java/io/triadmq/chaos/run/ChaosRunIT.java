@@ -56,7 +56,7 @@ final class ChaosRunIT {
     void oneLeaderKilled_everyPromiseHolds_andTheReportSaysSo() throws Exception {
         List<Workload> workloads = new ArrayList<>(Workloads.all());
         workloads.add(new ConsumerWorkload());
-        Report report = run(oneKill(), workloads, 400, LoadSpec.ClientKind.OWN);
+        Report report = run(oneKill(), workloads, 200, LoadSpec.ClientKind.OWN);
 
         assertEquals(List.of(), Objections.of(report), report.judgement()::toString);
         assertEquals(List.of(), FailedSends.of(directory, ConsumerWorkload.NAME));

@@ -123,6 +123,14 @@ final class SendBackDeduplicatorTest {
     }
 
     @Test
+    void repeatedAfterASilenceOf30Seconds_comesAgain() {
+        sendBack(1_000, DEAD, 0, 1);
+        sendBack(31_000, DEAD, 0, 1);
+
+        assertEquals(List.of(1, 1), delivered(DEAD));
+    }
+
+    @Test
     void groupThatWasReset_failsAnew() {
         sendBack(1_000, DEAD, 0, 1);
         apply(

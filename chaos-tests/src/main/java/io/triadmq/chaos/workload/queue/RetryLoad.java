@@ -1,5 +1,6 @@
 package io.triadmq.chaos.workload.queue;
 
+import io.triadmq.chaos.checker.delivery.DeadLetterOnce;
 import io.triadmq.chaos.checker.delivery.TriedAgain;
 import io.triadmq.chaos.history.ClientProcess;
 import io.triadmq.chaos.history.HistoryWriter;
@@ -65,7 +66,7 @@ final class RetryLoad implements Workload.Load {
                 SystemTopic.deadLetterTopic(GROUP),
                 history,
                 arrivals,
-                message -> Map.of());
+                message -> Map.of(DeadLetterOnce.STORED, message.storeTimestamp()));
         int perSecond = Math.max(1, spec.perSecond() / SENDS_PER_MESSAGE);
         this.loops = new SendLoops(
                 "retries",

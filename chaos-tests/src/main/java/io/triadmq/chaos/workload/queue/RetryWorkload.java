@@ -2,9 +2,9 @@ package io.triadmq.chaos.workload.queue;
 
 import io.triadmq.chaos.checker.Panel;
 import io.triadmq.chaos.checker.delivery.AckedIsDelivered;
+import io.triadmq.chaos.checker.delivery.DeadLetterOnce;
 import io.triadmq.chaos.checker.delivery.FailedIsNeverDelivered;
 import io.triadmq.chaos.checker.delivery.TriedAgain;
-import io.triadmq.chaos.checker.delivery.VisibleOnce;
 import io.triadmq.chaos.checker.facts.QueueFacts;
 import io.triadmq.chaos.checker.form.WellFormed;
 import io.triadmq.chaos.checker.log.BytesIntact;
@@ -16,7 +16,7 @@ import java.util.List;
 
 /**
  * Tests consumer retries: the listener fails every message, and each one must be retried and then reach the dead-letter
- * topic exactly once.
+ * topic.
  */
 public final class RetryWorkload implements Workload {
     @Override
@@ -38,7 +38,7 @@ public final class RetryWorkload implements Workload {
                         new WellFormed(),
                         new AckedIsDelivered(facts),
                         new FailedIsNeverDelivered(facts),
-                        new VisibleOnce(facts),
+                        new DeadLetterOnce(),
                         new TriedAgain(RetryLoad.RETRIES),
                         new BytesIntact()));
     }

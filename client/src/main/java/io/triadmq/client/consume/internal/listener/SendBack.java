@@ -29,7 +29,8 @@ public final class SendBack {
 
     /**
      * The timeout is long, because after it the consumer retries locally a message that the broker may have accepted.
-     * The attempts are frequent enough to stay within the broker's deduplication window.
+     * The broker recognises a retry for 30 s after the last attempt that it has stored. If it is too busy for that long, the
+     * consumer group gets the message twice.
      */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
