@@ -86,7 +86,7 @@ final class ArchiveConditions {
                     "a restore would lose the messages since; "
                             + (onlyCheckpoint
                                     ? "wait for the checkpoint"
-                                    : "sends go on" + (archive.local() == null ? "" : " until the disk is full")
+                                    : "sends continue" + (archive.local() == null ? "" : " until the disk is full")
                                             + ", and the archive catches up after the repair")));
         } else if (failure != null && failure.hadTimeline()) { // earlier failures are normal in a new broker group
             found.add(ConditionKind.ARCHIVE_FAILING.of(

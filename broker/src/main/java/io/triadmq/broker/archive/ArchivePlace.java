@@ -161,7 +161,7 @@ public final class ArchivePlace {
         proposals.propose(new PutSetting(ROW, text), outcome -> ended.complete(true));
         Environment.current().join(ended);
         if (!text.equals(Objects.requireNonNullElse(settings.get(ROW), ""))) {
-            throw new IOException("the log has not taken the archive's place yet");
+            throw new IOException("the archive's location is not committed to the log yet");
         }
     }
 

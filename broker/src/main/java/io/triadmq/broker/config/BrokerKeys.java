@@ -230,10 +230,10 @@ final class BrokerKeys {
                         Create a consumer group at its first use. Use `false` in production."""),
                 used(Section.CONSUMERS, SHARED, TopicPolicy.REJECT_CONFLICTS, "incompatible", true, """
                         Which members a consumer group refuses when [subscriptions differ](../develop/deployments.md).
-                        With `incompatible`, a newcomer gets no messages if neither its subscription nor the admitted
-                        one covers the other. With `false`, no member is refused, and each passes over the others'
+                        With `incompatible`, a new member gets no messages if neither its subscription nor the admitted
+                        one covers the other. With `false`, no member is refused, and each skips the others'
                         messages. With `true`, every member that differs from the admitted ones is refused, so a new
-                        tag's messages are passed over until the last old member has left."""),
+                        tag's messages are skipped until the last old member has left."""),
                 used(Section.CONSUMERS, SHARED, SubscriptionPolicy.RESTART_GRACE, "15000", false, """
                         Milliseconds for which narrower or refused members keep waiting after the last member with
                         the covering or admitted subscription has left, because it may be restarting."""),
@@ -374,7 +374,7 @@ final class BrokerKeys {
                         Milliseconds until the first check of an unresolved half message."""),
                 used(Section.TRANSACTIONS, SHARED, "transactionCheckMax", "", true, """
                         After this many checks the message is parked and appears in
-                        `TRANS_CHECK_MAX_TIME_TOPIC`. If it is not set, the checks go on, with pauses that
+                        `TRANS_CHECK_MAX_TIME_TOPIC`. If it is not set, the checks continue, with pauses that
                         grow to an hour. A message that keeps the order of its key has no limit."""),
                 used(
                         Section.TRANSACTIONS,

@@ -20,7 +20,7 @@ public final class Advice {
 
     private static final String DAMAGED =
             "; nothing was changed. Start this node again while the other members of the group are"
-                    + " up: they send the missing entries. If their logs are damaged too, triad node recover -c FILE keeps what is left";
+                    + " up: they send the missing entries. If their logs are corrupt too, triad node recover -c FILE keeps what is left";
     private static final String DAMAGED_ALONE =
             "; nothing was changed. This group has no other member that could fill an empty store: keep storePathRootDir,"
                     + " and put its last good copy in its place. Without one, triad node recover -c FILE keeps what is left";

@@ -58,7 +58,7 @@ public final class LiveRoster {
             try {
                 listener.run();
             } catch (RuntimeException e) {
-                LOG.error("a roster listener failed", e);
+                LOG.error("a membership listener failed", e);
             }
         }
     }

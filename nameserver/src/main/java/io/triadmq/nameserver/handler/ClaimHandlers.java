@@ -110,8 +110,8 @@ final class ClaimHandlers {
     private static Set<String> roster(HeaderFields fields) {
         String ids = fields.get(ClaimField.MEMBERS);
         if (ids != null && ids.length() > MAX_ROSTER_CHARS) {
-            throw new IllegalArgumentException(
-                    "a claim's member list has at most " + MAX_ROSTER_CHARS + " characters, got " + ids.length());
+            throw new IllegalArgumentException("a registration's member list has at most " + MAX_ROSTER_CHARS
+                    + " characters, got " + ids.length());
         }
         return ids == null ? Set.of() : Ordered.copyOf(List.of(ids.split(",")));
     }

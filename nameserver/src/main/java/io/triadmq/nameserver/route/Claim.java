@@ -91,7 +91,7 @@ public record Claim(
     private static void checkName(String what, String name) {
         boolean printable = name.chars().noneMatch(Character::isISOControl);
         if (name.isEmpty() || name.length() > MAX_NAME_CHARS || !printable) {
-            throw new IllegalArgumentException("a claim's " + what + " has 1 to " + MAX_NAME_CHARS
+            throw new IllegalArgumentException("a registration's " + what + " has 1 to " + MAX_NAME_CHARS
                     + " printable characters, got " + name.length() + " characters");
         }
     }

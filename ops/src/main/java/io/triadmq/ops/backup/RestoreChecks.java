@@ -65,7 +65,7 @@ final class RestoreChecks {
         missing.removeAll(new KeyRing(ClusterKeyFile.read(config.access().keyFile())).ids());
         return missing.isEmpty()
                 ? null
-                : "the users' passwords are sealed with the cluster key " + String.join(", ", missing)
+                : "the users' passwords are encrypted with the cluster key " + String.join(", ", missing)
                         + ", which is not in the backup and not in this node's 'clusterKeyFile'; set clusterKeyFile to a"
                         + " copy of the old cluster's key file";
     }

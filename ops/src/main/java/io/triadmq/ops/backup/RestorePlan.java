@@ -195,7 +195,7 @@ final class RestorePlan implements Closeable {
         }
         if (log.problem() != null && untilMillis > log.end().logTime()) {
             throw new BackupException("in " + directory + ", " + log.problem() + ". Nothing was written; --time " + end
-                    + " restores everything before that place");
+                    + " restores everything before that position");
         }
         if (isChosen && endsEarlier) {
             progress.warn("the archive of " + manifest.group() + " ends at " + end + ", before the given time");
@@ -249,7 +249,7 @@ final class RestorePlan implements Closeable {
                 + ". Nothing was written"
                 + (directory.points().size() > 1
                         ? "; triad backup verify shows which restore points are intact, and --point chooses one"
-                                + (continuous ? ", from which --time goes on" : "")
+                                + (continuous ? ", from which --time continues" : "")
                         : ""));
     }
 

@@ -76,7 +76,7 @@ final class ConsoleStatesIT {
                 assertEquals(List.of("nightly", "archive", "billing"), rows(root.follow("Lag")));
                 assertEquals(List.of("nightly"), rows(root.open("/groups?team=reports")));
                 assertEquals(List.of("archive"), rows(root.open("/groups?team=(none)")));
-                root.open("/groups/billing").shows("most recent deliveries came back", ERROR);
+                root.open("/groups/billing").shows("most recent deliveries ended in a retry", ERROR);
 
                 assertEquals(
                         List.of(true, true, false), visibleTo(cluster, admin, "ann", "Group:billing", "Topic:Orders"));

@@ -100,7 +100,7 @@ public enum ConditionKind {
             Owner.CONSUMER_GROUP,
             Severity.WARNING,
             "a consumer group is [failing](../operate/consumer-states.md#failing): at least 10 messages wait after 3 failures or became "
-                    + "dead letters in the last 10 minutes, and most recent deliveries came back",
+                    + "dead letters in the last 10 minutes, and most recent deliveries ended in a retry",
             "repair the consumers, or a service that they call; their logs have the errors"),
     CONSUMER_STUCK(
             "consumer-stuck",
@@ -530,7 +530,7 @@ public enum ConditionKind {
             Owner.CLUSTER,
             Severity.ERROR,
             "the leader cannot reach the [catalog's owner](../operate/broker-groups.md#the-catalog), or "
-                    + "a claim of the catalog waits for a member",
+                    + "a takeover of the catalog waits for a member",
             "start or forget that broker group"),
     CATALOG_FORK(
             "catalog-fork",

@@ -243,7 +243,7 @@ public final class LogSalvage {
             if (count < ((base == firstBase && !exact) || room == 0 ? 0 : 1)
                     || (base == firstBase && next != gap.firstIndex())) {
                 throw new IOException("the segments in " + directory + " are not from one log: entries "
-                        + gap.firstIndex() + " to " + (gap.nextIndex() - 1) + " cannot have stood between positions "
+                        + gap.firstIndex() + " to " + (gap.nextIndex() - 1) + " cannot have been between positions "
                         + gap.from() + " and " + gap.to());
             }
             if (base > firstBase) {

@@ -261,7 +261,7 @@ final class AdviceIT extends AdviceFixture {
 
             assertContains(follow(advice, "group replay"), "out of order");
             assertReceived(received, "paid", "refunded", "paid");
-            awaitStatusWithout("passed over");
+            awaitStatusWithout("has skipped");
             follow(advice, "group replay");
             assertReceived(received, "paid", "refunded", "paid");
         });
@@ -272,13 +272,13 @@ final class AdviceIT extends AdviceFixture {
     void dismiss_movesNoOffset() {
         run(1, () -> {
             rollBack().run();
-            String advice = awaitStatus("passed over");
+            String advice = awaitStatus("has skipped");
             send("paid");
 
             follow(advice, "group dismiss");
             follow(advice, "group dismiss");
 
-            awaitStatusWithout("passed over");
+            awaitStatusWithout("has skipped");
             consume(GROUP, "Orders", "paid", received);
             assertReceived(received, "paid", "paid");
         });
@@ -288,10 +288,10 @@ final class AdviceIT extends AdviceFixture {
     void dismiss_sparesMessagesThatWerePassedOverLater() {
         run(1, () -> {
             rollBack();
-            String advice = awaitStatus("passed over 1 ");
+            String advice = awaitStatus("has skipped 1 ");
             sim.sleep(Duration.ofSeconds(5));
             send("refunded", "paid");
-            String later = awaitStatus("passed over 2 ");
+            String later = awaitStatus("has skipped 2 ");
 
             assertFalse(attempt(advice, "group dismiss").ok());
 

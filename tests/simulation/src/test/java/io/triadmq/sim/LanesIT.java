@@ -200,7 +200,7 @@ final class LanesIT extends AdviceFixture {
             sim.sleep(Duration.ofSeconds(30));
             sendInLane("Orders", "test", "refunded");
             sim.sleep(Duration.ofSeconds(15));
-            assertFalse(status().contains("passed over"), this::status);
+            assertFalse(status().contains("has skipped"), this::status);
         });
     }
 

@@ -163,7 +163,7 @@ final class RolloutOutcomesIT extends ClusterFixture {
                 }
             }
             Cluster.Result status = cluster.triad("triad status");
-            assertTrue(status.output().contains("has passed over"), status.output());
+            assertTrue(status.output().contains("has skipped"), status.output());
             assertFalse(status.ok(), status.output());
         });
     }
@@ -487,9 +487,10 @@ final class RolloutOutcomesIT extends ClusterFixture {
     }
 
     private void assertHandledWithin(int seconds, Predicate<Sent> owed) {
-        Run.await(sim, Duration.ofSeconds(seconds), () -> sent.stream()
-                .filter(owed)
-                .allMatch(handled::contains));
+        Run.await(
+                sim,
+                Duration.ofSeconds(seconds),
+                () -> sent.stream().filter(owed).allMatch(handled::contains));
         assertEquals(
                 List.of(),
                 sent.stream()

@@ -158,7 +158,7 @@ final class UnfinishedWorkIT extends AdviceFixture {
             sim.sleep(Duration.ofSeconds(10));
             newVersion.run();
             send("refunded", "paid");
-            awaitStatus("passed over");
+            awaitStatus("has skipped");
             oldVersion.run();
             consume("reader", "Noise", "*", new ArrayList<>());
             sendSegments("Noise", 6);

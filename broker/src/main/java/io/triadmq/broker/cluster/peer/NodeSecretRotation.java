@@ -158,7 +158,7 @@ public final class NodeSecretRotation {
                     server,
                     server + " refuses the secretKey of " + nodeId + meanwhile,
                     "one of the two has missed a round of the rotation, or has a mistyped secret; correct its"
-                            + " innerClientAuthenticationCredentials before you go on"));
+                            + " innerClientAuthenticationCredentials before you continue"));
         }
         found.add(second.kind() == SecondSecret.Kind.NEXT ? progressOfNext() : progressOfPrevious());
         return found;

@@ -232,7 +232,7 @@ public final class UserService {
         UserInfo user = records.find(name);
         if (user != null && user.password() == null) {
             throw RefusedException.invalid("user " + name + " cannot be opened with the leader's clusterKeyFile;"
-                    + " add the key that sealed it, or delete the user");
+                    + " add the key that encrypted it, or delete the user");
         }
         return user;
     }

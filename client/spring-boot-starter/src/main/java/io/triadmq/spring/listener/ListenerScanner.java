@@ -195,7 +195,7 @@ public final class ListenerScanner {
         if (TagExpression.parse(tags.expression()).tags().contains(TagExpression.ALL_TEXT)) {
             LoggerFactory.getLogger(ListenerScanner.class)
                     .warn(
-                            "the tags '{}' of consumer group {} skip the messages with other tags: * means all tags only if it stands alone",
+                            "the tags '{}' of consumer group {} skip the messages with other tags: * means all tags only if it is the whole expression",
                             tags.expression(),
                             group);
         }

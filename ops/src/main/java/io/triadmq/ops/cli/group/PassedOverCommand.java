@@ -57,8 +57,8 @@ abstract class PassedOverCommand implements Callable<Integer> {
             Terminal.say(
                     command,
                     count == 0
-                            ? "No message of " + topic + " is recorded as passed over by " + group
-                            : report(count + " message(s) of " + topic + " that " + group + " had passed over"));
+                            ? "No message of " + topic + " is recorded as skipped by " + group
+                            : report(count + " message(s) of " + topic + " that " + group + " had skipped"));
             if (count > 0) {
                 warn(command);
             }
@@ -69,8 +69,8 @@ abstract class PassedOverCommand implements Callable<Integer> {
     @Command(
             name = "replay",
             description = {
-                "Deliver the messages that a consumer group passed over.",
-                "Each affected queue goes back to its first such message, so the later messages of that queue come again too."
+                "Deliver the messages that a member's filter skipped.",
+                "Each affected queue goes back to its first such message, so the later messages of that queue are redelivered too."
                         + " A listener that drops duplicates, as with once, gets the replayed messages out of order."
                         + " Deploy the version that wants the messages first. Consumers may keep running."
             },
@@ -91,7 +91,7 @@ abstract class PassedOverCommand implements Callable<Integer> {
         void warn(CommandSpec command) {
             Terminal.inform(
                     command,
-                    "Warning: the later messages of their queues come again too. A listener that drops duplicates, as with once,"
+                    "Warning: the later messages of their queues are redelivered too. A listener that drops duplicates, as with once,"
                             + " gets the replayed messages out of order.");
         }
     }
@@ -99,7 +99,7 @@ abstract class PassedOverCommand implements Callable<Integer> {
     @Command(
             name = "dismiss",
             description = {
-                "Give up the messages that a consumer group passed over.",
+                "Give up the messages that a member's filter skipped.",
                 "Use it after removing a tag on purpose. The brokers stop counting for members that have left. No message is"
                         + " deleted, and no offset changes."
             },
@@ -110,7 +110,7 @@ abstract class PassedOverCommand implements Callable<Integer> {
                 names = "--before",
                 paramLabel = "TIME",
                 description =
-                        "Refuse if a message was passed over since this time: 2026-12-17T10:00, an age such as 90m, or epoch milliseconds.")
+                        "Refuse if a message was skipped since this time: 2026-12-17T10:00, an age such as 90m, or epoch milliseconds.")
         private @Nullable String before;
 
         @Override

@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
             "Serve the web console.",
             "It shows charts, broker groups, failovers, topics, consumer groups, messages, users and"
                     + " settings. Stop it with Ctrl-C.",
-            "To make changes, or to look while TRIAD_ACCESS_KEY is set, sign in with the printed link, as admin with"
+            "To make changes, or to view pages while TRIAD_ACCESS_KEY is set, sign in with the printed link, as admin with"
                     + " TRIAD_CONSOLE_ADMIN_PASSWORD, or as a broker user.",
             "For remote access, set TRIAD_CONSOLE_ADMIN_PASSWORD, or TRIAD_CONSOLE_PASSWORD for"
                     + " read-only access with any user name. Outside a private network, use --tls-cert or a TLS"

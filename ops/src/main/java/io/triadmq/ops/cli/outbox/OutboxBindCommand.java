@@ -84,7 +84,8 @@ final class OutboxBindCommand implements Callable<Integer> {
             nameServers.warn("this cluster cannot be bound before it has a topic. Stop the instances"
                     + " of all other clusters, or they bind the producer group again.");
         } else if (next.isDevelopment()) {
-            nameServers.warn("a development cluster loses the binding to any running instance of a regular cluster.");
+            nameServers.warn(
+                    "a development cluster loses the binding to any running instance of a non-development cluster.");
         }
         return ExitCode.OK;
     }

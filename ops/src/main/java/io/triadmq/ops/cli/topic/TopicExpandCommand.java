@@ -56,7 +56,7 @@ import picocli.CommandLine.Spec;
             "More queues let more consumers work in parallel. Stored messages stay in their queues.",
             "The topic's order configuration (triad kv list " + KeyValues.ORDERED_TOPICS
                     + ") is updated to include the new queues.",
-            "Most sharding keys move to another queue. For a topic with orderly consumers, the brokers keep each key's order, and sends go on."
+            "Most sharding keys move to another queue. For a topic with orderly consumers, the brokers keep each key's order, and sends continue."
         },
         footer = {
             "triad topic expand Orders --queues 16 --keep-order",

@@ -104,7 +104,7 @@ public abstract class UndeleteCommand implements Callable<Integer> {
 
     @Option(
             names = "--force",
-            description = "Go on although a broker group's part is missing. Keys can then lose their order.")
+            description = "Continue although a broker group's part is missing. Keys can then lose their order.")
     private boolean force;
 
     final int run(DeletedItem.Kind kind, String name) {

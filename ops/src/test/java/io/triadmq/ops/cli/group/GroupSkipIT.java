@@ -181,7 +181,7 @@ final class GroupSkipIT extends OneBrokerFixture {
 
         cluster.runUntilDone(skip(1));
         send("a3");
-        assertRefused(3, "stands at offset 2");
+        assertRefused(3, "is at offset 2");
 
         try (PushConsumer unused = member().startOrderly(this::listen)) {
             await(1, "a0", "a2", "a3");

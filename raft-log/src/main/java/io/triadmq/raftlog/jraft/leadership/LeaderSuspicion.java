@@ -100,7 +100,7 @@ public final class LeaderSuspicion {
     }
 
     private void stand(PeerId dead, long term) {
-        LOG.info("broker group {}: leader {} of term {} is dead, standing for election", group, dead, term);
+        LOG.info("broker group {}: leader {} of term {} is dead, starting an election", group, dead, term);
         node.stand(votes.term());
     }
 }

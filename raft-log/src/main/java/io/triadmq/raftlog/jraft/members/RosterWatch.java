@@ -90,7 +90,7 @@ public final class RosterWatch {
         thread.shutdownNow();
         try {
             if (!thread.awaitTermination(1, TimeUnit.SECONDS)) {
-                LOG.warn("broker group {}: the roster thread is still busy", node.getGroupId());
+                LOG.warn("broker group {}: the membership thread is still busy", node.getGroupId());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -171,7 +171,7 @@ public final class RosterWatch {
         try {
             listener.accept(roster);
         } catch (RuntimeException e) {
-            LOG.error("broker group {}: a roster listener failed", node.getGroupId(), e);
+            LOG.error("broker group {}: a membership listener failed", node.getGroupId(), e);
         }
     }
 }

@@ -177,7 +177,7 @@ final class ConsumerStatesIT extends MessagingFixture {
                 }
             }
             assertContains(
-                    succeed("triad status"), "billing is failing: almost all of its recent messages have come back");
+                    succeed("triad status"), "billing is failing: almost all of its recent messages have been retried");
 
             repaired = true;
             sleep(120);
@@ -466,7 +466,7 @@ final class ConsumerStatesIT extends MessagingFixture {
             producer.send(new Message("Orders", "hang", new byte[1]).withShardingKey("slow"), TIMEOUT);
             awaitOutput("triad status", 0, "listener-stalled");
             assertTrue(output().startsWith("Healthy, with 1 warning."), output());
-            assertContains(output(), "its call has not returned, and other keys go on");
+            assertContains(output(), "its call has not returned, and other keys continue");
 
             producer.send(new Message("Orders", "bad", new byte[1]).withShardingKey("broken"), TIMEOUT);
             awaitOutput("triad status", 0, "BLOCKED: ");

@@ -349,7 +349,7 @@ public final class ClaimService {
                         delayMillis,
                         TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
-                LOG.debug("stopping: no more claims are sent");
+                LOG.debug("stopping: no more registrations are sent");
             }
         }
     }
@@ -410,7 +410,7 @@ public final class ClaimService {
         try {
             timer.execute(work);
         } catch (RejectedExecutionException e) {
-            LOG.debug("stopping: no more claims are sent");
+            LOG.debug("stopping: no more registrations are sent");
         }
     }
 }

@@ -308,7 +308,7 @@ final class NameServerClaims {
         try {
             timer.execute(work);
         } catch (RejectedExecutionException e) {
-            LOG.debug("stopping: no more claims are sent");
+            LOG.debug("stopping: no more registrations are sent");
         }
     }
 }

@@ -86,7 +86,7 @@ public final class KeyAdoption {
             inFlight.set(false);
             return;
         }
-        LOG.info("event=cluster-key-adopted key={}: all members have it, so passwords are sealed with it", keyId);
+        LOG.info("event=cluster-key-adopted key={}: all members have it, so passwords are encrypted with it", keyId);
         proposer.propose(
                 new MetadataCommand.PutSetting(UserRecords.ADOPTED_KEY, keyId), outcome -> inFlight.set(false));
     }

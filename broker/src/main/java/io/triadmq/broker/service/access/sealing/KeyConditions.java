@@ -45,7 +45,7 @@ public final class KeyConditions {
         }
         String problem = survey.users() == 0
                 ? "no user can be created, because the cluster key " + wanted + " is not in use yet"
-                : "not all passwords are sealed with the cluster key " + wanted + " yet";
+                : "not all passwords are encrypted with the cluster key " + wanted + " yet";
         return List.of(ConditionKind.CLUSTER_KEY_PENDING.of(wanted, problem, advice()));
     }
 
@@ -59,7 +59,7 @@ public final class KeyConditions {
         List<String> own = records.keys().ids();
         return ConditionKind.CLUSTER_KEY_MISSING.of(
                 nodeId,
-                "the users of this broker group are sealed with the cluster key "
+                "the users of this broker group are encrypted with the cluster key "
                         + String.join(", ", records.survey().missingKeys()) + ", but " + nodeId
                         + (own.isEmpty()
                                 ? " has no clusterKeyFile"

@@ -116,13 +116,13 @@ public final class UserRecords {
         if (keyId == null && keys.firstId() != null && now.users() == 0) {
             throw new RefusedException(
                     Cause.NOT_READY,
-                    "no user can be stored yet, because the password would not be sealed: all nodes need the same"
+                    "no user can be stored yet, because the password would not be encrypted: all nodes need the same"
                             + " clusterKeyFile");
         }
         if (keyId != null && !keys.has(keyId)) {
             throw new RefusedException(
                     Cause.NOT_READY,
-                    "the broker group seals passwords with the cluster key " + keyId
+                    "the broker group encrypts passwords with the cluster key " + keyId
                             + ", which the leader's clusterKeyFile lacks");
         }
         return keyId == null ? json : keys.seal(keyId, setting, json);

@@ -153,7 +153,7 @@ public final class LayoutMonitor {
                 watch.round = LayoutStore.DONE
                         .thenCompose(unused -> round(topic, watch))
                         .exceptionally(failure -> {
-                            LOG.debug("the layout of {} is looked at again: {}", topic, failure.toString());
+                            LOG.debug("the layout of {} is checked again: {}", topic, failure.toString());
                             return false;
                         });
             }

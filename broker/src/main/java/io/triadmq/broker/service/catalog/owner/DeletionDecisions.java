@@ -344,7 +344,7 @@ public final class DeletionDecisions {
             if (draft.cluster().isDrained(group)) {
                 throw RefusedException.invalid("cannot undelete topic " + topic + ": broker group " + group
                         + " has a part of it and was drained since; start it and run triad broker drain " + group
-                        + " --undo, or go on with --force");
+                        + " --undo, or continue with --force");
             }
         }
     }

@@ -47,8 +47,7 @@ public record TopicBacklog(
     public String description() {
         return switch (kind) {
             case UNREAD -> "messages of topic " + topic.name() + " that consumer group " + group + " has not read";
-            case PASSED_OVER ->
-                "messages of topic " + topic.name() + " that consumer group " + group + " has passed over";
+            case PASSED_OVER -> "messages of topic " + topic.name() + " that consumer group " + group + " has skipped";
             case UNCLAIMED -> "messages of topic " + topic.name() + " that wait for a lane of consumer group " + group;
             case DEAD_LETTERS -> "dead letters of consumer group " + group;
         };

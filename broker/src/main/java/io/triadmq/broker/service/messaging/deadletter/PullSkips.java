@@ -203,7 +203,7 @@ public final class PullSkips {
         }
         boolean isAhead = message.offset() > progress.offset() && message.offset() >= progress.end();
         if (isAhead && !hasHungInBatch(message, progress)) {
-            return completedFuture(SkipService.refused("consumer group " + message.group() + " stands at offset "
+            return completedFuture(SkipService.refused("consumer group " + message.group() + " is at offset "
                     + progress.offset() + ", so " + message.describe()
                     + " blocks nothing; if it has hung in a batch, run the consumers until"
                     + " triad status names it again, stop them, and repeat the command"));

@@ -234,7 +234,7 @@ public final class ConsumerHealth implements GroupDirectory.Listener {
     private String describeFailures(Observation seen) {
         List<String> counts = new ArrayList<>();
         if (seen.failed() < StateRule.FAILING_MESSAGES) {
-            counts.add("almost all of its recent messages have come back, and "
+            counts.add("almost all of its recent messages have been retried, and "
                     + seen.retries().waiting() + " wait for a retry");
         }
         long failedOften = seen.retries().failedOften();

@@ -140,7 +140,7 @@ public final class HealthMonitor {
         try {
             timer.execute(this::tick);
         } catch (RejectedExecutionException e) {
-            LOG.debug("stopping, no consumer group gets another look");
+            LOG.debug("stopping, consumer groups are not checked any more");
         }
     }
 

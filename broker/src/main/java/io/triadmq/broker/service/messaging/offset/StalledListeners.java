@@ -138,7 +138,7 @@ public final class StalledListeners {
                 stall.failures() == 0
                         ? "its call has not returned"
                         : Plurals.count(stall.failures(), "call") + " failed";
-            case KEYED_CALL -> "its call has not returned, and other keys go on";
+            case KEYED_CALL -> "its call has not returned, and other keys continue";
             case CONCURRENT_CALL ->
                 "its call has not returned, so a restart or a rebalance would deliver the later messages again";
             case WAITING -> "its call waits for room in the connection pool";

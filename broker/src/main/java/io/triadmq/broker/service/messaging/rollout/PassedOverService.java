@@ -42,7 +42,7 @@ public final class PassedOverService {
         if (passedOver.wouldBeMissedBy(membership.coverage(group), topic)) {
             done.accept(Outcome.refused(
                     Cause.INVALID_REQUEST,
-                    "the running members of consumer group " + group + " would pass the messages over again; first"
+                    "the running members of consumer group " + group + " would skip the messages again; first"
                             + " deploy the version with the filter " + passedOver.missedByText() + " to all members"));
             return;
         }
@@ -74,7 +74,7 @@ public final class PassedOverService {
         return found.hasGrownSince(beforeMillis)
                 ? Outcome.refused(
                         Cause.INVALID_REQUEST,
-                        "consumer group " + group + " has passed over more messages since "
+                        "consumer group " + group + " has skipped more messages since "
                                 + Instant.ofEpochMilli(beforeMillis)
                                 + ", so this broker group has dismissed none; leave out --before"
                                 + " if the tag was removed on purpose, or else see triad status")

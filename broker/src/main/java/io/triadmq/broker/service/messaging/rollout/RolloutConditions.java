@@ -125,7 +125,7 @@ public final class RolloutConditions {
         String names = names(wider);
         String advice = stall.deadLetter()
                 ? "read the dead letters with triad dlq list " + ShellWords.quote(group)
-                        + "; if the messages are at fault, go on with the deployment, and this error ends "
+                        + "; if the messages are at fault, continue the deployment, and this error ends "
                         + StallFinder.FAILURE_KEPT.toMinutes()
                         + " minutes after the last one; if that version is sick, stop "
                         + names
@@ -173,7 +173,7 @@ public final class RolloutConditions {
         return ConditionKind.MESSAGES_PASSED_OVER.of(
                 group + "/" + topic,
                 wantedNow || crashLoop ? Severity.ERROR : Severity.WARNING,
-                "consumer group " + group + " has passed over " + Plurals.count(passedOver.count(), "message")
+                "consumer group " + group + " has skipped " + Plurals.count(passedOver.count(), "message")
                         + " of topic " + topic
                         + " since " + since + ", which " + (wantedNow ? "a member wants" : departed)
                         + " with the filter " + passedOver.missedByText(),
@@ -187,7 +187,7 @@ public final class RolloutConditions {
             return "when a member wants them again, " + replay;
         }
         if (passedOver.wouldBeMissedBy(members, topic)) {
-            String finish = "finish the deployment, because the members that read now would pass them over again";
+            String finish = "finish the deployment, because the members that read now would skip them again";
             return members.refused().isEmpty()
                     ? finish
                     : "stop " + names(members.refused()) + "; if that is another service, give it a consumer group"

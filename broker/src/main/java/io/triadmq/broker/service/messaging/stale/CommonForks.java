@@ -216,7 +216,7 @@ public final class CommonForks implements AbandonedHistories {
             });
         }
         LOG.warn(
-                "both sites had taken over: resetting {} consumer offsets to {}, before the histories parted",
+                "both sites had taken over: resetting {} consumer offsets to {}, before the histories diverged",
                 resets.size(),
                 Instant.ofEpochMilli(fork.timeMillis()));
         List<GroupCommand> commands = new ArrayList<>();

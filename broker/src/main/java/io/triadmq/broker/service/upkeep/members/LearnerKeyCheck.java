@@ -39,7 +39,7 @@ public record LearnerKeyCheck(
     private static <T> Outcome<T> silent(String id) {
         return Outcome.refused(
                 Cause.NOT_READY,
-                id + " has not told the leader its cluster keys; it must run, reach the leader's"
+                id + " has not reported its cluster keys to the leader; it must run, reach the leader's"
                         + " client port, and have the same clusterKeyFile and innerClientAuthenticationCredentials");
     }
 
@@ -49,7 +49,7 @@ public record LearnerKeyCheck(
         return Outcome.refused(
                 Cause.ILLEGAL_OPERATION,
                 id + " lacks the cluster key " + String.join(", ", missing)
-                        + ", which seals the users, and stays a learner; set its clusterKeyFile to a copy of a member's file,"
+                        + ", which encrypts the users, and stays a learner; set its clusterKeyFile to a copy of a member's file,"
                         + " restart it, and run this command again");
     }
 }

@@ -30,7 +30,7 @@ record BindingMessages(BindingRow row, List<String> nameServers, Supplier<String
             case BOUND_ELSEWHERE -> "Check this instance's NameServer address. " + move;
             case BOUND_CLUSTER_IN_USE -> "The binding stays while an instance of the bound cluster" + wait + move;
             case OTHER_INSTANCES ->
-                "A development cluster gets no rows while an instance of a regular or unknown cluster" + wait
+                "A development cluster gets no rows while an instance of a non-development or unknown cluster" + wait
                         + "If that instance is gone for good, restart this one. ";
         };
         return conflict + remedy + PAGE;

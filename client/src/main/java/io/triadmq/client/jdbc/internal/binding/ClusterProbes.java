@@ -189,7 +189,7 @@ public final class ClusterProbes {
 
     /** Says why there is no {@link #view}. */
     String describeSilence() {
-        return "no broker group has told its cluster yet"
+        return "no broker group has reported its cluster yet"
                 + probes.values().stream()
                         .map(probe -> probe.failure)
                         .filter(Objects::nonNull)

@@ -71,7 +71,7 @@ public record ClusterView(SortedMap<String, ClusterDescription> byBrokerGroup, b
     static String describe(ClusterDescription cluster) {
         return cluster.hasId()
                 ? Binding.to(cluster).describe() + " (" + cluster.name() + ")"
-                : "a cluster that tells no id";
+                : "a cluster that reports no id";
     }
 
     private Stream<ClusterDescription> all() {

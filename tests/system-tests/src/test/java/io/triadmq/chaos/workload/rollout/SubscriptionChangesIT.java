@@ -109,7 +109,7 @@ final class SubscriptionChangesIT {
         join("v2-repaired", VERSION_2);
         until("a failing status", () -> triad("status").exitCode() != 0);
         assertEquals(
-                "Replaying 16 message(s) of Orders that billing had passed over",
+                "Replaying 16 message(s) of Orders that billing had skipped",
                 run("group replay billing --topic Orders"));
         awaitAll(refunded);
         until("a passing status", () -> triad("status").exitCode() == 0);
@@ -241,7 +241,7 @@ final class SubscriptionChangesIT {
 
     /** Each broker group reports its own count. */
     private int passedOverInStatus() {
-        return Pattern.compile("has passed over (\\d+) message")
+        return Pattern.compile("has skipped (\\d+) message")
                 .matcher(status())
                 .results()
                 .mapToInt(match -> Integer.parseInt(match.group(1)))
