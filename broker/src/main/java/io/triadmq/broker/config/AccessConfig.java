@@ -15,8 +15,10 @@ import tools.jackson.databind.JsonNode;
  * The broker's authentication and authorization settings.
  *
  * <p>With {@code authenticationEnabled} instead of {@code authorizationEnabled}, brokers check who sends a request, but
- * apply no rules. Only {@code triad upgrade finalize} still needs a right. If rules are stored, {@code triad status}
- * warns of {@code security-half-open}. The nodes also prove the node credentials on the Raft port, unless
+ * apply no rules. Only {@code triad upgrade finalize} still needs a right. Such a broker {@linkplain #refusesRules refuses
+ * new rules}. If rules are stored nevertheless, {@code triad status} warns of {@code security-half-open}.
+ *
+ * <p>With authentication, the nodes also prove the node credentials on the Raft port, unless
  * {@code raftTlsMode=enforcing} protects it. A broker refuses RocketMQ 4's {@code aclEnable=true} unless
  * {@code authorizationEnabled} or {@code authenticationEnabled} is set too.
  *
@@ -38,6 +40,7 @@ import tools.jackson.databind.JsonNode;
  *     catalog's owner, the broker group that decides all changes of users
  * @param secondNodeSecret the secret that is accepted too while the node credentials are rotated; otherwise null
  * @param statedOff whether the configuration has {@code authenticationEnabled=false}, written out
+ * @param authorizationUnset whether the configuration lacks the key {@code authorizationEnabled}
  * @param bindAddressUnset whether the broker listens on all addresses only by default, which does not ask for remote
  *     callers
  */
@@ -50,6 +53,7 @@ public record AccessConfig(
         boolean loginsWaitForCatalog,
         @Nullable SecondSecret secondNodeSecret,
         boolean statedOff,
+        boolean authorizationUnset,
         boolean bindAddressUnset) {
     /** No authentication and no authorization are configured, so the broker serves only loopback. */
     public static final AccessConfig OPEN = new AccessConfig(
@@ -61,7 +65,16 @@ public record AccessConfig(
             /* loginsWaitForCatalog= */ false,
             null,
             /* statedOff= */ false,
+            /* authorizationUnset= */ true,
             /* bindAddressUnset= */ false);
+
+    /**
+     * Whether the broker refuses to store access rules. A broker that asks for passwords looks secure, so its operator would trust a
+     * rule that has no effect. With {@code authorizationEnabled=false}, written out, the operator can prepare rules for a later restart.
+     */
+    public boolean refusesRules() {
+        return authenticate && authorizationUnset;
+    }
 
     /** What the configuration says about passwords. */
     Authentication authentication() {
@@ -126,6 +139,7 @@ public record AccessConfig(
                 values.flag("loginsWaitForCatalog", false),
                 secondNodeSecret(values),
                 authentication == Authentication.STATED_OFF,
+                values.text("authorizationEnabled") == null,
                 values.text("bindAddress") == null);
     }
 
