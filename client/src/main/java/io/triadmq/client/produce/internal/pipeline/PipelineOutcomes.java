@@ -61,6 +61,12 @@ final class PipelineOutcomes {
         }
     }
 
+    /** Reports a message as unknown whose deadline has passed, and that an attempt may have stored. */
+    void undecided(PendingSend message, int attempts) {
+        String cause = lastProblem.isEmpty() ? "" : "; the last one failed: " + lastProblem;
+        unknown(message, "no answer before the deadline, after " + attempts + " attempt(s)" + cause);
+    }
+
     /** Refuses a message whose deadline has passed, and that no attempt has stored. */
     void timedOut(PendingSend message) {
         refused(

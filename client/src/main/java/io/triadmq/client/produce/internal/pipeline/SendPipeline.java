@@ -491,7 +491,7 @@ final class SendPipeline {
                 long due = mode == Mode.FENCING || !request.mayBeStored() ? message.deadline() : message.settleFrom();
                 next = Math.min(next, due);
             } else if (request.mayBeStored()) {
-                outcomes.unknown(message, "no answer before the deadline, after " + request.attempt() + " attempt(s)");
+                outcomes.undecided(message, request.attempt());
             } else {
                 outcomes.timedOut(message);
             }

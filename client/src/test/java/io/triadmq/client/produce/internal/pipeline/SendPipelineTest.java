@@ -33,6 +33,7 @@ class SendPipelineTest implements PipelineOutlet {
     private long offsetsWantedFrom;
     private final List<Integer> fences = new ArrayList<>();
     private final List<String> outcomes = new ArrayList<>();
+    private String whyUnknown = "";
     private SendPipeline pipeline = new SendPipeline(new PipelineLimits(2, 1 << 20, 10_000, 3), this);
     private int offered;
 
@@ -83,6 +84,17 @@ class SendPipelineTest implements PipelineOutlet {
         pipeline.tick(100);
 
         assertEquals(List.of("m0 " + Reason.TIMED_OUT), outcomes);
+    }
+
+    @Test
+    void busyUntilTheDeadline_isUnknown_andNamesTheBrokersReason() {
+        offer(1);
+        pipeline.answered(sent.get(0), 1, new Retry(ResponseCode.SYSTEM_BUSY, "creates no topic yet", true), 0);
+
+        pipeline.tick(100);
+
+        assertEquals(List.of("m0 unknown"), outcomes);
+        assertTrue(whyUnknown.endsWith("the last one failed: creates no topic yet"), whyUnknown);
     }
 
     @Test
@@ -356,6 +368,7 @@ class SendPipelineTest implements PipelineOutlet {
 
     @Override
     public void unknown(PendingSend message, String why) {
+        whyUnknown = why;
         outcomes.add(message.msgId() + " unknown");
     }
 }
