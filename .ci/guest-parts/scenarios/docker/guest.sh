@@ -89,6 +89,9 @@ phase_build() {
 # One more start covers the promises in the Dockerfile's comment. The store volume is new, because user 3000 owns the first one.
 run_restricted_broker() { # image
     local heap
+    # A new broker group would wait for the stopped one, which the NameServer remembers.
+    docker rm --force --volumes namesrv
+    printed 'docker run -d --name namesrv'
     docker run -d --name restricted --network mq -p 127.0.0.1:10911:10911 --stop-timeout 60 \
         --user 12345 --read-only --tmpfs /tmp --memory 1g \
         --health-cmd 'triad-probe 5557 /readyz' --health-interval 5s --health-start-period 120s \
