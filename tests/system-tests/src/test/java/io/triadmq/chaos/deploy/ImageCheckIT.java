@@ -1,126 +1,92 @@
 package io.triadmq.chaos.deploy;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs {@code .ci/image} against real servers behind a {@link DockerStandIn}. This tests the script, and not the image. */
+/** The verdicts and the clean-up of {@code .ci/image}, with scripts as its tools. {@code .ci/guest docker} runs it with the real ones. */
 @Tag("long")
 final class ImageCheckIT {
-    private static final String BROKER_LOG_LINE = "boot success";
-
-    /** Prints each call, and signals the script during the build. The project's name ends with the script's process id. */
-    private static final String DOCKER_WITH_A_HUNG_BUILD = """
-            #!/bin/sh
-            echo "docker $*"
-            [ "$2" != up ] || { kill "${COMPOSE_PROJECT_NAME##*-}"; exec sleep 600; }
+    private static final String FAILOVER = """
+            fault 1: stop broker-a-n0, the leader
+            failover: broker-a-n1 leads in term 2
+            fault 1 ended
+            broker-a-n0 is back after a crash of a leader
             """;
 
     @TempDir
-    static Path directory;
-
-    private static UnpackedRelease release;
-
-    private Lan lan;
-
-    @BeforeAll
-    static void unpack() throws Exception {
-        Program.assumeInstalled("docker-compose", "socat");
-        release = UnpackedRelease.unpack(directory);
-    }
-
-    @BeforeEach
-    void createHost() throws Exception {
-        lan = Lan.create(Files.createTempDirectory(directory, "lan"), release);
-        Files.copy(UnpackedRelease.CHECKOUT.resolve(".ci/image"), lan.host().file("/tmp/image"));
-        Files.copy(UnpackedRelease.archive(release.version()), lan.host().file("/tmp/release.tar.gz"));
-        lan.host().shell("mkdir /tmp/scratch");
-    }
-
-    @AfterEach
-    void removeHost() throws IOException {
-        if (lan != null) {
-            lan.close();
-        }
-    }
+    Path directory;
 
     @Test
     void killedLeader_passes() throws Exception {
-        String output = check(0, process -> {
-            process.kill();
-            return 0;
-        });
-
-        assertContains(output, "messages lost: none", "was killed under load, and broker-a-n", "The image has passed");
-        assertFalse(output.contains(BROKER_LOG_LINE), output);
+        assertTrue(check(0, "", FAILOVER, 0).contains("broker-a-n1 took over"));
     }
 
-    @Test
-    void leaderThatStopsCleanly_fails_althoughTheVerificationPasses() throws Exception {
-        String output = check(1, process -> {
-            process.stop();
-            return 0;
-        });
+    @ParameterizedTest
+    @CsvSource({
+        "fault 1: stop, the run stopped no leader",
+        "failover, no other node took over",
+        "ended, the load ended before broker-a-n0 was back",
+        "crash, did not report a crash"
+    })
+    void runWithoutACrashAndAFailover_fails(String missing, String cause) throws Exception {
+        String output = check(1, "", FAILOVER.replace(missing, ""), 0);
 
-        assertContains(output, "did not report a crash", BROKER_LOG_LINE, "has NOT passed");
+        assertTrue(output.contains(cause) && output.contains("docker compose logs"), output);
     }
 
     @Test
     void verificationThatDoesNotPass_fails() throws Exception {
-        String output = check(1, process -> 1);
-
-        assertContains(output, "triad chaos verify exited with 3", BROKER_LOG_LINE, "has NOT passed");
+        assertTrue(check(1, "", FAILOVER, 3).contains("triad chaos verify exited with 3"));
     }
 
+    /** The project's name ends with the script's process id. */
     @Test
-    void signalDuringTheBuild_endsTheBuild_andCleansUp() throws Exception {
-        lan.host().shell("mkdir /tmp/docker");
-        Files.writeString(lan.host().file("/tmp/docker/docker"), DOCKER_WITH_A_HUNG_BUILD);
-        lan.host().shell("chmod 755 /tmp/docker/docker");
+    void signalDuringTheBuild_endsTheBuild() throws Exception {
+        check(130, "echo $$ >build.pid; kill \"${COMPOSE_PROJECT_NAME##*-}\"; exec sleep 600", FAILOVER, 0);
 
-        assertContains(startScript().endWith(130), "docker compose logs", "docker compose down --volumes");
-        assertFalse(lan.host().shell("cat /proc/[0-9]*/comm").contains("sleep"));
-        assertEquals("", lan.host().shell("ls -A /tmp/scratch"));
+        long build =
+                Long.parseLong(Files.readString(directory.resolve("build.pid")).strip());
+        assertFalse(ProcessHandle.of(build).isPresent());
     }
 
     /** Runs the script, requires its exit code and its clean-up, and returns its output. */
-    private String check(int exitCode, DockerStandIn.Kill kill) throws Exception {
-        DockerStandIn docker = new DockerStandIn(directory, lan, kill);
-        Program script = startScript();
-        docker.serve(script);
-        String output = script.output();
-        System.out.println(output);
-        script.endWith(exitCode);
+    private String check(int exitCode, String composeUp, String verifyLog, int verifyExitCode) throws Exception {
+        write("tools/docker", "#!/bin/sh\necho \"docker $*\"\n[ \"$2\" != up ] || { :\n%s\n}\n".formatted(composeUp));
+        write("release/bin/triad", "#!/bin/sh\necho '%s'\nexit %d\n".formatted(verifyLog, verifyExitCode));
+        write("release/deploy/compose/compose.yaml", "");
+        write("release/deploy/faults/compose.conf", "stop = true\n");
+        Program.start(directory, "tar", "-czf", "release.tar.gz", "release").succeed();
+        Path scratch = Files.createDirectory(directory.resolve("scratch"));
 
-        List<String> calls = docker.calls();
-        assertEquals(1, calls.stream().filter(call -> call.startsWith("kill ")).count(), calls::toString);
-        assertTrue(calls.get(calls.size() - 2).startsWith("compose down --volumes"), calls::toString);
-        assertTrue(calls.get(calls.size() - 1).startsWith("image rm"), calls::toString);
-        assertEquals("", lan.host().shell("ls -A /tmp/scratch"));
+        String output = Program.start(
+                        directory,
+                        "env",
+                        "PATH=" + directory.resolve("tools") + ":" + System.getenv("PATH"),
+                        "TMPDIR=" + scratch,
+                        UnpackedRelease.CHECKOUT.resolve(".ci/image").toString(),
+                        "release.tar.gz")
+                .endWith(exitCode);
+
+        assertTrue(output.contains("docker compose down --volumes") && output.contains("docker image rm"), output);
+        try (Stream<Path> left = Files.list(scratch)) {
+            assertFalse(left.findAny().isPresent());
+        }
         return output;
     }
 
-    private Program startScript() throws IOException {
-        Map<String, String> environment = Map.of(
-                "PATH", DockerStandIn.PATH, "TMPDIR", "/tmp/scratch", "TRIAD_CLI_OPTS", "-XX:TieredStopAtLevel=1");
-        return lan.host().start("0:0", "/tmp", environment, List.of("sh", "image", "release.tar.gz"));
-    }
-
-    private static void assertContains(String output, String... parts) {
-        for (String part : parts) {
-            assertTrue(output.contains(part), () -> "no '" + part + "' in:\n" + output);
-        }
+    private void write(String name, String text) throws IOException {
+        Path file = directory.resolve(name);
+        Files.createDirectories(file.getParent());
+        assertTrue(Files.writeString(file, text).toFile().setExecutable(true));
     }
 }
