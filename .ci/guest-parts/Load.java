@@ -19,7 +19,7 @@ final class Load {
     private static final String TOPIC = "Load";
     private static final int KEYS = 4;
     private static final int MESSAGES_PER_KEY = 20_000;
-    private static final Duration PAUSE = Duration.ofMillis(20);
+    private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -202,7 +202,7 @@ phase_compose() {
     use_release
     cd "$RELEASE" || return
     printed 'cd deploy/compose'
-    adapted "compose.yaml has electionTimeout=2000 and transactionCheckInterval=5000"
+    adapted "compose.yaml has electionTimeout=2000, transactionCheckInterval=5000, and longer intervals of the health checks"
     adapted "compose.yaml lacks Prometheus and Grafana, whose images the guest cannot pull"
     cp /input/compose.yaml .
     printed 'export TRIAD_HOST='

@@ -9,7 +9,9 @@ cp "$checkout/.ci/image" "$input"
 unpacked=$input/$(basename "$archive" .tar.gz)
 cp -a "$release" "$unpacked"
 # Prometheus and Grafana are the last services, and the guest cannot pull their images.
+# Under emulation, Docker needs seconds to start a health check, so six containers with the file's interval would occupy both cores.
 sed -i -e '/^  prometheus:$/,/^volumes:$/{/^volumes:$/!d}' \
+    -e 's/^\( *\)interval: 5s$/\1interval: 120s\n\1start_interval: 15s/' -e 's/start_period: .*/start_period: 300s/' \
     -e '/^  TRIAD_CONF_brokerName: /a\  TRIAD_CONF_electionTimeout: "2000"' \
     -e '/^  TRIAD_CONF_brokerName: /a\  TRIAD_CONF_transactionCheckInterval: "5000"' \
     "$unpacked/deploy/compose/compose.yaml"
