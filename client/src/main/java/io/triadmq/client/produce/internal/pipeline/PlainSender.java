@@ -42,18 +42,21 @@ public final class PlainSender implements MessageSink {
     @Override
     public void send(PendingSend message) {
         inFlight.add(message);
-        attempt(message, 1);
+        attempt(message, 1, 0);
     }
 
     /** Waits for an answer until the deadline: without one there is no other attempt. */
-    private void attempt(PendingSend message, int number) {
+    private void attempt(PendingSend message, int number, long slowest) {
         long begun = ClientRuntime.monotonicMillis();
         runtime.requests()
                 .toLeader(
                         runtime.routes().group(message.queue().brokerName()),
                         commands.encodePlain(message),
                         Duration.ofMillis(Math.max(1, message.deadline() - begun)),
-                        (answer, failure) -> accept(message, number, begun, read(answer, failure)));
+                        (answer, failure) -> {
+                            long took = ClientRuntime.monotonicMillis() - begun;
+                            accept(message, number, Math.max(slowest, took), read(answer, failure));
+                        });
     }
 
     /**
@@ -68,14 +71,14 @@ public final class PlainSender implements MessageSink {
         return inDoubt && read instanceof AttemptResult.Retry retry ? new AttemptResult.Lost(retry.why()) : read;
     }
 
-    private void accept(PendingSend message, int number, long begun, AttemptResult answer) {
+    private void accept(PendingSend message, int number, long slowest, AttemptResult answer) {
         KeyRouter.Dispatch keyed = message.dispatch();
         switch (answer) {
             case AttemptResult.Stored stored -> {
                 message.succeed(stored, 0);
                 finish(message);
             }
-            case AttemptResult.Retry retry -> again(message, number, ClientRuntime.monotonicMillis() - begun, retry);
+            case AttemptResult.Retry retry -> again(message, number, slowest, retry);
             case AttemptResult.Moved moved
             when keyed != null -> {
                 keyed.correct(moved.layout());
@@ -97,15 +100,19 @@ public final class PlainSender implements MessageSink {
         finish(message);
     }
 
-    /** @param took milliseconds; the next attempt may take as long, and one that the deadline cuts off would end as unknown */
-    private void again(PendingSend message, int number, long took, AttemptResult.Retry retry) {
+    /**
+     * An attempt that the deadline cuts off would end as unknown, so the last part of the timeout is a reserve for a slow response.
+     *
+     * @param slowest the milliseconds of the slowest attempt so far; the next one may take as long
+     */
+    private void again(PendingSend message, int number, long slowest, AttemptResult.Retry retry) {
         long pause = Math.max(1, Backoff.pauseMillis(number, retry.busy()));
-        if (ClientRuntime.monotonicMillis() + pause + took >= message.deadline()) {
+        if (ClientRuntime.monotonicMillis() + pause + slowest >= message.settleFrom()) {
             refuse(message, Reason.TIMED_OUT, retry.code(), retry.why());
             return;
         }
         try {
-            runtime.timer().schedule(() -> attempt(message, number + 1), pause, TimeUnit.MILLISECONDS);
+            runtime.timer().schedule(() -> attempt(message, number + 1, slowest), pause, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             refuse(message, Reason.CLOSED, retry.code(), "the producer was closed");
         }

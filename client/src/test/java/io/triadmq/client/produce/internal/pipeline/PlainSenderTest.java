@@ -29,6 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntToLongFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,11 +42,13 @@ import org.junit.jupiter.api.Timeout;
 final class PlainSenderTest {
     private final AtomicInteger sends = new AtomicInteger();
 
-    /** The response code of the first send. Later sends succeed. */
+    /** The response code of the first send. */
     private volatile int firstAnswer;
 
+    private volatile int laterAnswer = ResponseCode.SUCCESS;
+
     private volatile boolean notExecuted;
-    private volatile long answerAfterMillis;
+    private volatile IntToLongFunction delayMillis = _ -> 0;
 
     private RpcServer server;
     private Producer producer;
@@ -88,15 +91,27 @@ final class PlainSenderTest {
     }
 
     @Test
-    void answerThatTookMoreThanHalfOfTheTime_isNotFollowedByAnAttemptThatWouldEndUnknown() {
+    void answerThatTookNearlyHalfOfTheTime_isNotFollowedByAnAttemptThatWouldEndUnknown() {
         firstAnswer = ResponseCode.SERVICE_NOT_AVAILABLE;
         notExecuted = true;
-        answerAfterMillis = 3_100;
+        delayMillis = _ -> 2_800;
         SendRefusedException refused = assertThrows(
                 SendRefusedException.class,
                 () -> producer.send(new Message("orders", new byte[] {1}), Duration.ofSeconds(6)));
         assertEquals(SendRefusedException.Reason.TIMED_OUT, refused.reason());
         assertEquals(1, sends.get());
+    }
+
+    /** The attempts go to different nodes. */
+    @Test
+    void fasterRefusal_doesNotHideThatAnEarlierOneWasSlow() {
+        firstAnswer = ResponseCode.SYSTEM_BUSY;
+        laterAnswer = ResponseCode.SYSTEM_BUSY;
+        delayMillis = attempt -> attempt == 0 ? 2_000 : attempt == 1 ? 1_200 : 10_000;
+
+        assertThrows(
+                SendRefusedException.class,
+                () -> producer.send(new Message("orders", new byte[] {1}), Duration.ofMillis(5_500)));
     }
 
     @Test
@@ -138,9 +153,10 @@ final class PlainSenderTest {
     }
 
     private void send(Connection connection, Command request, Responder responder) {
-        int code = sends.getAndIncrement() == 0 ? firstAnswer : ResponseCode.SUCCESS;
+        int attempt = sends.getAndIncrement();
+        int code = attempt == 0 ? firstAnswer : laterAnswer;
         Command answer = Command.response(request, code).with("queueOffset", 0);
-        CompletableFuture.delayedExecutor(answerAfterMillis, TimeUnit.MILLISECONDS)
+        CompletableFuture.delayedExecutor(delayMillis.applyAsLong(attempt), TimeUnit.MILLISECONDS)
                 .execute(() -> responder.respond(notExecuted ? answer.with(SendField.NOT_EXECUTED, "true") : answer));
     }
 }
