@@ -40,7 +40,7 @@ import tools.jackson.databind.JsonNode;
  *     catalog's owner, the broker group that decides all changes of users
  * @param secondNodeSecret the secret that is accepted too while the node credentials are rotated; otherwise null
  * @param statedOff whether the configuration has {@code authenticationEnabled=false}, written out
- * @param authorizationUnset whether the configuration lacks the key {@code authorizationEnabled}
+ * @param silentAboutRules whether the configuration lacks the key {@code authorizationEnabled}
  * @param bindAddressUnset whether the broker listens on all addresses only by default, which does not ask for remote
  *     callers
  */
@@ -53,7 +53,7 @@ public record AccessConfig(
         boolean loginsWaitForCatalog,
         @Nullable SecondSecret secondNodeSecret,
         boolean statedOff,
-        boolean authorizationUnset,
+        boolean silentAboutRules,
         boolean bindAddressUnset) {
     /** No authentication and no authorization are configured, so the broker serves only loopback. */
     public static final AccessConfig OPEN = new AccessConfig(
@@ -65,7 +65,7 @@ public record AccessConfig(
             /* loginsWaitForCatalog= */ false,
             null,
             /* statedOff= */ false,
-            /* authorizationUnset= */ true,
+            /* silentAboutRules= */ true,
             /* bindAddressUnset= */ false);
 
     /**
@@ -73,7 +73,7 @@ public record AccessConfig(
      * rule that has no effect. With {@code authorizationEnabled=false}, written out, the operator can prepare rules for a later restart.
      */
     public boolean refusesRules() {
-        return authenticate && authorizationUnset;
+        return authenticate && silentAboutRules;
     }
 
     /** What the configuration says about passwords. */
