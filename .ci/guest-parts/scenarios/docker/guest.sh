@@ -173,7 +173,7 @@ require_refusal_without_secure_file() {
 
 require_prometheus_targets() {
     local target targets
-    targets=$(sed -n 's/^ *- \(.*:[0-9]*\)$/\1/p' prometheus.yml | grep .)
+    targets=$(sed -n 's/^ *- \(.*:[0-9]\+\)$/\1/p' prometheus.yml | grep .)
     for target in $targets; do
         is_ok "$(address_of "${target%:*}"):${target#*:}" /metrics || die "$target, a target in prometheus.yml, serves no metrics"
         echo "$target serves metrics"
