@@ -112,7 +112,7 @@ public final class PlainSender implements MessageSink {
             return;
         }
         try {
-            runtime.timer().schedule(() -> attempt(message, number + 1, slowest), pause, TimeUnit.MILLISECONDS);
+            var _ = runtime.timer().schedule(() -> attempt(message, number + 1, slowest), pause, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             refuse(message, Reason.CLOSED, retry.code(), "the producer was closed");
         }
