@@ -91,8 +91,6 @@ phase_install() {
     add_hosts
     copy_files
     install_hosts
-    # A fast guest would reach its first power cut before the kernel has written the installed files.
-    sync
     use_release
     await_ready_brokers
     printed '. cluster/client/client.env'
