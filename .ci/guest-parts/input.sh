@@ -29,7 +29,7 @@ prepare_input() {
     cp "$checkout"/docs/operate/{install,containers}.md "$input"
     # shellcheck source=/dev/null
     [ ! -f "$parts/scenarios/$scenario/input.sh" ] || . "$parts/scenarios/$scenario/input.sh"
-    mkfs.ext4 -q -O ^has_journal -d "$input" "$run/input.img" 2G >/dev/null
+    mkfs.ext4 -q -O ^has_journal -d "$input" "$run/input.img" 4G >/dev/null
     rm -rf "$input"
 }
 

@@ -1,7 +1,9 @@
 #!/bin/bash
 # shellcheck disable=SC2034 # for steps.sh
 PAGE=containers.md
-export BUILDKIT_PROGRESS=plain COMPOSE_PROGRESS=plain
+export COMPOSE_PROGRESS=plain
+# shellcheck source=../../image.sh
+. /input/parts/image.sh
 
 show_logs() {
     local container
@@ -11,13 +13,6 @@ show_logs() {
         echo "== $container"
         docker logs --tail 40 "$container"
     done
-}
-
-start_docker() {
-    # Without this file, Docker can give containers public DNS servers. At the guest's own address, a lookup fails at once.
-    mkdir -p /etc/docker
-    echo '{"dns": ["10.0.0.5"]}' >/etc/docker/daemon.json
-    systemctl start docker
 }
 
 fact() { # container, template
@@ -73,16 +68,7 @@ served_without_certificate() { # host, ports...
 }
 
 phase_build() {
-    start_docker
-    tar -xzf /input/triadmq-*.tar.gz
-    use_release
-    seed_class_archive "$HOME/.cache/triadmq"
-    cd "$RELEASE" || return
-    adapted "the base image is a minimal Debian with the host's JDK and only the C1 compiler, under the name of Temurin's image"
-    docker import --change 'ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' \
-        --change 'ENV JAVA_OPT_EXT=-XX:TieredStopAtLevel=1' \
-        /input/base-image.tar "$(sed -n 's/^ARG BASE_IMAGE=//p' deploy/docker/Dockerfile)"
-    printed 'docker build'
+    build_image
     sync
 }
 
