@@ -4,7 +4,7 @@
 #
 # For the release mq, it creates the Secrets mq-broker, which all brokers share, mq-namesrv and mq-console with the issued files, and
 # mq-admin with the user admin for the console's pod. DIR/helm-values.yaml names these four, for your own "helm upgrade" or for Argo CD.
-# The script refuses a directory with another cluster key, and an existing release without these Secrets. Turn on Kubernetes' encryption
+# The script refuses a directory without the cluster key, and an existing release without these Secrets. Turn on Kubernetes' encryption
 # of Secrets at rest. To change the console's password, change console.existingSecret and restart its Deployment.
 set -eu
 umask 077
@@ -44,12 +44,17 @@ check_options() {
     done
 }
 
+# The first key of a file is the newest one. Each step of a rotation keeps the newest key of the step before it.
+newest_key() { # the file in Base64
+    printf '%s\n' "$1" | base64 -d | sed 's/#.*//' | grep -oE '[A-Za-z0-9+/]{43,}' | head -n 1
+}
+
 # Other secrets would lock the brokers out of their stored passwords, and new ones would cut an open release's clients off.
 check_existing_release() {
-    stored_key=$(kube get secret "$release-broker" --ignore-not-found --output='jsonpath={.data.cluster\.key}')
-    if [ -n "$stored_key" ]; then
-        [ "$stored_key" = "$(base64 2>/dev/null <"$dir/secrets/cluster.key" | tr -d '\n')" ] ||
-            die "the Secret $release-broker does not have the key in $dir/secrets/cluster.key; give the DIR that installed the release"
+    stored_keys=$(kube get secret "$release-broker" --ignore-not-found --output='jsonpath={.data.cluster\.key}')
+    if [ -n "$stored_keys" ]; then
+        newest_key "$stored_keys" | grep -qsF -f /dev/stdin "$dir/secrets/cluster.key" ||
+            die "$dir/secrets/cluster.key lacks the newest key of the Secret $release-broker; give the DIR that installed the release"
     elif helm status "$release" --namespace="$namespace" >/dev/null 2>&1; then
         die "the release $release exists without the Secret $release-broker; use helm upgrade, or follow docs/operate/security.md#secure-a-running-cluster"
     fi

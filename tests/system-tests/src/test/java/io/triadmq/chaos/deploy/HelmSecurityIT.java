@@ -104,6 +104,25 @@ final class HelmSecurityIT {
     }
 
     @Test
+    void installScript_rotatesTheClusterKey_andRefusesAFileWithoutTheNewestKey() throws Exception {
+        String noJobs = "--set=rollout.enabled=false";
+        install("cluster", noJobs).succeed();
+        Path file = directory.resolve("cluster/secrets/cluster.key");
+        String old = Files.readString(file);
+        String next = "# January\r\n" + "5a".repeat(32) + "\r\n";
+
+        Files.writeString(file, next);
+        assertTrue(install("cluster", noJobs).endWith(2).contains("lacks the newest key"));
+        for (String keys : List.of(next + old, next)) {
+            Files.writeString(file, keys);
+            install("cluster", noJobs).succeed();
+            assertEquals(keys, Files.readString(storedSecrets().resolve("mq-broker/cluster.key")));
+        }
+        Files.writeString(file, old);
+        assertTrue(install("cluster", noJobs).endWith(2).contains("lacks the newest key"));
+    }
+
+    @Test
     void openRelease_isUpgradedOnlyWithTheValue_andKeepsServing() throws Exception {
         Path old = Release.V0_8_0.checkout().resolve("ops");
         Program.start(release.home(), "cp", "-rL", old + "/target/dist/lib", "lib-0.8.0")
