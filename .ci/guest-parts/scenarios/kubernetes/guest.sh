@@ -26,18 +26,19 @@ phase_build() {
 }
 
 install_chart() {
-    adapted "install.sh gets values for one small node: antiAffinity=preferred, one NameServer, 1 GiB per broker, electionTimeout=2000"
-    cat >my-values.yaml <<'YAML'
+    printed "echo 'image:"
+    adapted "my-values.yaml also has values for one small node: antiAffinity=preferred, one NameServer, 1 GiB per broker, electionTimeout=2000"
+    cat >>my-values.yaml <<'YAML'
 antiAffinity: preferred
 namesrv: {replicas: 1}
 broker:
   settings: {electionTimeout: 2000}
   resources: {requests: {memory: 1Gi}, limits: {memory: 1Gi}}
 YAML
-    eval "$(command_of_page deploy/helm/install.sh) -f my-values.yaml"
+    printed 'deploy/helm/install.sh'
     printed 'kubectl -n queues wait'
     kubectl -n queues rollout status deployment/mq-triadmq-console
-    retry printed 'kubectl -n queues exec'
+    retry printed 'kubectl -n queues exec deployment/mq-triadmq-console -- triad status'
 }
 
 use_chart_cluster() {
