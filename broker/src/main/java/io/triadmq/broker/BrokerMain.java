@@ -187,6 +187,9 @@ public final class BrokerMain implements Callable<Integer> {
             // The output may become a file, in which false would state that the broker is open.
             settings.replace("authenticationEnabled", "false", "");
         }
+        if (config.access().lacksAuthorizationKey()) {
+            settings.put("authorizationEnabled", "");
+        }
         for (ConfigKey key : ConfigKey.all()) {
             String value = settings.get(key.name());
             if (value != null && (printAll || key.important())) {

@@ -72,6 +72,17 @@ final class BrokerMainTest {
     }
 
     @Test
+    void printedSettings_stateThatRulesAreIgnored_onlyIfTheFileDoes() {
+        List<String> silent = lines("-c", file.toString(), "-p", "authenticationEnabled=true");
+        assertTrue(silent.contains("authorizationEnabled="), silent.toString());
+
+        out.reset();
+        List<String> stated =
+                lines("-c", file.toString(), "-p", "authenticationEnabled=true", "authorizationEnabled=false");
+        assertTrue(stated.contains("authorizationEnabled=false"), stated.toString());
+    }
+
+    @Test
     void fileWithoutItsOption_isRefused() {
         BrokerMain main = new BrokerMain(System.out, new PrintStream(err, true, StandardCharsets.UTF_8));
         assertEquals(2, new CommandLine(main).execute("-p", file.toString()));

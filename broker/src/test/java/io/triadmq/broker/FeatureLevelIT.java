@@ -26,6 +26,8 @@ final class FeatureLevelIT {
     private static final Map<String, String> SETTINGS = Map.of(
             "authenticationEnabled",
             "true",
+            "authorizationEnabled",
+            "false",
             "initAuthenticationUser",
             "{\"username\":\"root\",\"password\":\"first\"}",
             "innerClientAuthenticationCredentials",
@@ -35,8 +37,10 @@ final class FeatureLevelIT {
     void newGroup_startsAtTheHighestLevel_andOnlyAnAdministratorMayFinalize(@TempDir Path root) throws Exception {
         try (TestGroup group = TestGroup.found(root, 3, SETTINGS);
                 WireClient client = new WireClient()) {
-            Waits.until("every node is at the highest level", () -> IntStream.range(0, 3)
-                    .allMatch(node -> group.broker(node).status().featureLevel() == FeatureLevel.KNOWN));
+            Waits.until(
+                    "every node is at the highest level",
+                    () -> IntStream.range(0, 3)
+                            .allMatch(node -> group.broker(node).status().featureLevel() == FeatureLevel.KNOWN));
             group.settled();
             String follower = group.address(group.follower());
             Waits.until(

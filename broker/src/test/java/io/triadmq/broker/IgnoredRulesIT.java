@@ -2,19 +2,17 @@ package io.triadmq.broker;
 
 import static io.triadmq.broker.RootClient.allow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.triadmq.broker.config.ConfigException;
 import io.triadmq.broker.fixture.TestCluster;
-import io.triadmq.broker.fixture.TestGroup;
+import io.triadmq.broker.fixture.TestNode;
 import io.triadmq.broker.fixture.Waits;
-import io.triadmq.protocol.body.AclInfo;
-import io.triadmq.protocol.body.UserInfo;
-import io.triadmq.protocol.catalog.AccountList;
-import io.triadmq.protocol.command.ClusterCode;
+import io.triadmq.broker.lifecycle.StartCheck;
 import io.triadmq.protocol.command.Command;
 import io.triadmq.protocol.command.NodeCondition;
 import io.triadmq.protocol.command.RequestCode;
-import io.triadmq.protocol.command.ResponseCode;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -23,36 +21,36 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class IgnoredRulesIT {
-    private static final AclInfo RULES =
-            new AclInfo("User:shop", List.of(new AclInfo.Policy("Custom", List.of(allow("Topic:Orders", "Pub")))));
-
     @Test
-    void brokerWithOnlyAuthentication_refusesRules_andStillStoresUsers(@TempDir Path root) throws Exception {
-        try (TestCluster cluster = GrpcGroups.cluster(root, 1, onlyAuthentication())) {
-            TestGroup group = cluster.group(0);
+    void brokerThatLosesItsAuthorizationLine_failsTheCheckAndTheStart_untilTheLineIsBack(@TempDir Path root)
+            throws Exception {
+        try (TestCluster cluster = GrpcGroups.cluster(root, 1, passwordsWithAuthorization("true"))) {
             RootClient.createTopic(cluster, "Orders", 1);
-            RootClient.createUser(cluster, "shop");
-            RootClient.execute(group, importOf("audit", new AclInfo(null, List.of())));
+            RootClient.createUser(cluster, "shop", allow("Topic:Orders", "Pub"));
+            TestNode node = cluster.group(0).node(0);
+            node.stop();
 
-            for (Command request : List.of(
-                    ruleRequest(RequestCode.AUTH_CREATE_ACL).withBody(RULES.toJson()),
-                    ruleRequest(RequestCode.AUTH_UPDATE_ACL).withBody(RULES.toJson()),
-                    importOf("billing", RULES))) {
-                Command answer = RootClient.ask(group.address(group.leader()), request);
-                assertTrue(String.valueOf(answer.remark()).contains("authorizationEnabled=true"), answer.toString());
-            }
+            String refusal =
+                    String.valueOf(assertThrows(ConfigException.class, () -> node.start("authorizationEnabled="))
+                            .getMessage());
 
-            Command stored = RootClient.ask(group.address(group.leader()), ruleRequest(RequestCode.AUTH_GET_ACL));
-            assertEquals(ResponseCode.POLICY_NOT_EXIST, stored.code());
+            assertTrue(
+                    refusal.contains("authorizationEnabled=true") && refusal.contains("authorizationEnabled=false"),
+                    refusal);
+            assertEquals(List.of(refusal), StartCheck.problems(node.config()));
+
+            node.start("authorizationEnabled=true");
+            RootClient.execute(
+                    cluster.group(0), Command.request(RequestCode.AUTH_GET_ACL).with("subject", "User:shop"));
+            assertEquals(List.of(), StartCheck.problems(node.config()));
         }
     }
 
     @Test
-    void brokerWithAuthorizationStatedOff_storesARule_andWarns(@TempDir Path root) throws Exception {
-        Map<String, String> settings = onlyAuthentication();
-        settings.put("authorizationEnabled", "false");
-        try (TestCluster cluster = GrpcGroups.cluster(root, 1, settings)) {
+    void brokerWithAuthorizationStatedOff_serves_andWarnsOnlyOnceItStoresARule(@TempDir Path root) throws Exception {
+        try (TestCluster cluster = GrpcGroups.cluster(root, 1, passwordsWithAuthorization("false"))) {
             RootClient.createTopic(cluster, "Orders", 1);
+            assertEquals(List.of(), StartCheck.problems(cluster.group(0).node(0).config()));
             assertEquals(List.of(), ignoredRules(cluster));
 
             RootClient.createUser(cluster, "shop", allow("Topic:Orders", "Pub"));
@@ -61,22 +59,11 @@ final class IgnoredRulesIT {
         }
     }
 
-    private static Map<String, String> onlyAuthentication() {
+    private static Map<String, String> passwordsWithAuthorization(String value) {
         Map<String, String> settings = new HashMap<>(RootClient.SECURE);
-        settings.remove("authorizationEnabled");
         settings.put("authenticationEnabled", "true");
+        settings.put("authorizationEnabled", value);
         return settings;
-    }
-
-    private static Command ruleRequest(int code) {
-        return Command.request(code).with("subject", "User:shop");
-    }
-
-    private static Command importOf(String name, AclInfo rules) {
-        UserInfo user = new UserInfo(name, RootClient.passwordOf(name), "Normal", null);
-        AccountList accounts =
-                new AccountList(List.of(new AccountList.Account(name, user, rules)), /* replacesRules= */ false);
-        return Command.request(ClusterCode.PUT_ACCOUNTS).withBody(accounts.toJson());
     }
 
     private static List<String> ignoredRules(TestCluster cluster) {

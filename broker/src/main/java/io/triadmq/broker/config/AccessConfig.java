@@ -14,9 +14,9 @@ import tools.jackson.databind.JsonNode;
 /**
  * The broker's authentication and authorization settings.
  *
- * <p>With {@code authenticationEnabled} instead of {@code authorizationEnabled}, brokers check who sends a request, but
- * apply no rules. Only {@code triad upgrade finalize} still needs a right. Such a broker {@linkplain #refusesRules refuses
- * new rules}. If rules are stored nevertheless, {@code triad status} warns of {@code security-half-open}.
+ * <p>With {@code authenticationEnabled=true} and {@code authorizationEnabled=false}, brokers check who sends a request, but
+ * apply no rules. Only {@code triad upgrade finalize} still needs a right. The operator can store rules for a later restart,
+ * and {@code triad status} then warns of {@code security-half-open}. Both lines must be written out ({@link BrokerSecurity}).
  *
  * <p>With authentication, the nodes also prove the node credentials on the Raft port, unless
  * {@code raftTlsMode=enforcing} protects it. A broker refuses RocketMQ 4's {@code aclEnable=true} unless
@@ -68,11 +68,8 @@ public record AccessConfig(
             /* silentAboutRules= */ true,
             /* bindAddressUnset= */ false);
 
-    /**
-     * Whether the broker refuses to store access rules. A broker that asks for passwords looks secure, so its operator would trust a
-     * rule that has no effect. With {@code authorizationEnabled=false}, written out, the operator can prepare rules for a later restart.
-     */
-    public boolean refusesRules() {
+    /** Whether the configuration asks for passwords, and does not say whether access rules apply. */
+    public boolean lacksAuthorizationKey() {
         return authenticate && silentAboutRules;
     }
 
@@ -117,8 +114,8 @@ public record AccessConfig(
         boolean authenticate = authentication == Authentication.ON;
         if (!authenticate && values.flag("aclEnable", false)) {
             throw new ConfigException("key 'aclEnable' is true, but this broker would serve everybody: set"
-                    + " authorizationEnabled=true, or authenticationEnabled=true to authenticate users"
-                    + " without checking their rights; name the first user in initAuthenticationUser, and"
+                    + " authorizationEnabled=true, or authenticationEnabled=true and authorizationEnabled=false"
+                    + " to authenticate users without checking their rights; name the first user in initAuthenticationUser, and"
                     + " create the others with triad user and triad acl. To serve everybody, replace aclEnable"
                     + " with authenticationEnabled=false");
         }

@@ -349,7 +349,8 @@ final class BrokerKeys {
                         Every request must be signed by a user. `false`, written out, lets the broker [serve
                         everybody](../operate/security.md#whom-a-server-serves)."""),
                 used(Section.ACCESS, PROTECTION, "authorizationEnabled", "false", true, """
-                        A normal user also needs a rule that allows the request. Implies `authenticationEnabled`."""),
+                        A normal user also needs a rule that allows the request. Implies `authenticationEnabled`. A
+                        broker with `authenticationEnabled=true` does not start unless this key is written out."""),
                 used(Section.ACCESS, PER_NODE, "initAuthenticationUser", "", false, """
                         The first super user, created only if the broker group has no user:
                         `{"username":"...","password":"..."}`."""),

@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  * in {@code tls.config.file}, so the server refuses them there unless the same value is in force. It also refuses a
  * misspelt key of authentication, authorization, TLS, {@code flushDiskType} or the number of copies.
  *
+ * <p>A broker that checks passwords needs the key {@code authorizationEnabled}, because neither default is safe. With
+ * false, a dropped line would give every user all rights. With true, an upgrade would lock out the users that have no
+ * rules. The decision ignores the stored rules, because rules can arrive at any time after the start.
+ *
  * <p>While {@code minInSyncReplicas} or {@code inSyncReplicas} exceeds the size of a majority, the leader refuses
  * sends. With {@code enableControllerMode=true} and no {@code dLegerPeers}, such a value stops the start. {@code
  * allAckInSyncStateSet} needs no treatment, because only a node with all acknowledged messages can be elected.
@@ -43,6 +47,11 @@ public final class BrokerSecurity {
      */
     public static StartVerdict.Starts require(
             BrokerConfig config, boolean replicated, Collection<String> servedAddresses) {
+        if (config.access().lacksAuthorizationKey()) {
+            throw new ConfigException("key 'authenticationEnabled' is true, but no access rule would be enforced; set"
+                    + " authorizationEnabled=true if every application has its rules, or authorizationEnabled=false to"
+                    + " let every user read and change every topic. All brokers need the same value");
+        }
         String named = namedRemoteAddress(config);
         ServerSecurity facts = new ServerSecurity(
                 config.access().authentication(),

@@ -234,7 +234,7 @@ final class ServiceLayer {
         legacyRules = new LegacyRules(state.settings(), state.terms(), state.levels());
         users = new UserService(accounts, throughOwner, access.authenticate());
         firstUser = new UserService(accounts, throughOwner(node, /* requested= */ false));
-        acls = new AclService(state.settings(), throughOwner, node.identity().cluster(), access.refusesRules());
+        acls = new AclService(state.settings(), throughOwner, node.identity().cluster());
         members = new MembershipService(
                 node.roster(),
                 replica.log(),

@@ -69,6 +69,7 @@ public final class ClassTraining {
         keys.put("listenPort", "0");
         keys.put("namesrvAddr", nameServer);
         keys.put("authenticationEnabled", "true");
+        keys.put("authorizationEnabled", "false");
         keys.put("initAuthenticationUser", "{\"username\":\"" + USER + "\",\"password\":\"" + password + "\"}");
         keys.put(
                 "innerClientAuthenticationCredentials",

@@ -160,6 +160,7 @@ final class BackupFaultsIT implements Progress {
                 "node",
                 "clusterKeyFile=" + key,
                 "authenticationEnabled=true",
+                "authorizationEnabled=false",
                 "initAuthenticationUser={\"username\":\"root\",\"password\":\"root-secret\"}"));
         Credentials root = new Credentials("root", "root-secret");
         try (Admin admin = new Admin(fixture.nameServers(), TIMEOUT, root);
@@ -176,12 +177,12 @@ final class BackupFaultsIT implements Progress {
             }
 
             broker.kill();
-            Path withoutKey = fixture.configure("restored", "authenticationEnabled=true");
+            Path withoutKey = fixture.configure("restored", "authenticationEnabled=true", "authorizationEnabled=false");
             assertTrue(assertThrows(BackupException.class, () -> restore(withoutKey))
                     .getMessage()
                     .contains("cluster key"));
-            fixture.start(
-                    restore(fixture.configure("restored", "authenticationEnabled=true", "clusterKeyFile=" + key)));
+            fixture.start(restore(fixture.configure(
+                    "restored", "authenticationEnabled=true", "authorizationEnabled=false", "clusterKeyFile=" + key)));
             assertTrue(refusalOf(asAlice).contains("only a super user"), "her password still works");
         }
     }

@@ -73,7 +73,7 @@ final class ConsoleSsoIT {
 
     @BeforeAll
     static void startCluster(@TempDir Path store) throws Exception {
-        cluster = new RestartableBroker(store, secured("authorizationEnabled"));
+        cluster = new RestartableBroker(store, secured(/* authorization= */ "TRUE"));
         admin = new Admin(cluster.nameServers(), RestartableBroker.TIMEOUT, ROOT);
         awaitFirstUser(admin);
         admin.users().create(new UserInfo("orders", "orders-secret", null, null));
@@ -83,10 +83,12 @@ final class ConsoleSsoIT {
         admin.awaitRoute("Payroll", List.of("broker-a"));
     }
 
-    private static Map<String, String> secured(String setting) {
+    private static Map<String, String> secured(String authorization) {
         return Map.of(
-                setting,
+                "authenticationEnabled",
                 "TRUE",
+                "authorizationEnabled",
+                authorization,
                 "initAuthenticationUser",
                 "{\"username\":\"root\",\"password\":\"root-secret\"}",
                 "innerClientAuthenticationCredentials",
@@ -391,7 +393,7 @@ final class ConsoleSsoIT {
 
     @Test
     void brokersThatEnforceNoRules_getNoSingleSignOn() throws Exception {
-        for (Map<String, String> settings : List.of(Map.<String, String>of(), secured("authenticationEnabled"))) {
+        for (Map<String, String> settings : List.of(Map.<String, String>of(), secured(/* authorization= */ "false"))) {
             try (RestartableBroker open =
                             new RestartableBroker(Files.createTempDirectory(directory, "store"), settings);
                     Admin root = new Admin(open.nameServers(), RestartableBroker.TIMEOUT, ROOT)) {

@@ -30,6 +30,7 @@ final class AccessCheckIT {
                 "mappedFileSizeCommitLog", "1048576",
                 "storePathRootDir", directory.toString(),
                 "authenticationEnabled", "true",
+                "authorizationEnabled", "false",
                 "innerClientAuthenticationCredentials", "{\"accessKey\":\"node\",\"secretKey\":\"hidden\"}");
         try (NameServer nameServer = NameServer.start(new NameServerConfig("127.0.0.1", 0, 5_000));
                 Broker broker = Broker.start(BrokerConfig.of(settings, directory), cause -> {

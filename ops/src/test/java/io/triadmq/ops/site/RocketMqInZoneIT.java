@@ -31,6 +31,7 @@ final class RocketMqInZoneIT {
     private static final Credentials ROOT = new Credentials("root", "root-secret");
     private static final Map<String, String> PASSWORDS = Map.of(
             "authenticationEnabled", "true",
+            "authorizationEnabled", "false",
             "initAuthenticationUser", "{\"username\":\"root\",\"password\":\"root-secret\"}",
             "innerClientAuthenticationCredentials", "{\"accessKey\":\"node\",\"secretKey\":\"node-secret\"}");
 

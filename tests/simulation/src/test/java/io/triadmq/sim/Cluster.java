@@ -432,6 +432,7 @@ public final class Cluster {
             }
             if (setup.authentication()) {
                 settings.put(setup.isEveryday() ? "authorizationEnabled" : "authenticationEnabled", "true");
+                settings.putIfAbsent("authorizationEnabled", "false");
                 settings.put(
                         "initAuthenticationUser",
                         "{\"username\":\"%s\",\"password\":\"%s\"}".formatted(ROOT.accessKey(), ROOT.secretKey()));

@@ -25,19 +25,14 @@ public final class AclService {
     private final Accounts accounts;
     private final CommandProposer proposer;
     private final @Nullable String cluster;
-    private final boolean refusesRules;
 
     public AclService(Settings settings, CommandProposer proposer) {
-        this(settings, proposer, null, /* refusesRules= */ false);
+        this(settings, proposer, null);
     }
 
-    /**
-     * @param cluster the name that a rule for the cluster must match; null to accept any
-     * @param refusesRules whether new rules are refused, because the broker checks passwords but would ignore the rules
-     */
-    public AclService(Settings settings, CommandProposer proposer, @Nullable String cluster, boolean refusesRules) {
+    /** @param cluster the name that a rule for the cluster must match; null to accept any */
+    public AclService(Settings settings, CommandProposer proposer, @Nullable String cluster) {
         this.cluster = cluster;
-        this.refusesRules = refusesRules;
         this.settings = settings;
         this.accounts = new Accounts(settings);
         this.proposer = proposer;
@@ -45,7 +40,7 @@ public final class AclService {
 
     /** Adds entries to a subject's ACL. An entry replaces the one with the same policy type and resource. */
     public void put(String subject, AclInfo given, Consumer<Outcome<?>> done) {
-        String problem = problemOf(given);
+        String problem = RuleCheck.problemOf(given, cluster);
         if (problem != null) {
             done.accept(Outcome.refused(Cause.INVALID_REQUEST, problem));
             return;
@@ -57,10 +52,10 @@ public final class AclService {
      * The commands that add the rules of an account, as {@link #put} does.
      *
      * @param replacing whether all earlier rules of the user go, also those whose subject lacks the prefix {@code User:}
-     * @throws RefusedException if a rule is invalid, or the broker refuses rules
+     * @throws RefusedException if a rule is invalid
      */
     List<GroupCommand> storing(AccountList.Account account, boolean replacing) {
-        String problem = problemOf(account.rules());
+        String problem = RuleCheck.problemOf(account.rules(), cluster);
         if (problem != null) {
             throw RefusedException.invalid(problem);
         }
@@ -72,18 +67,6 @@ public final class AclService {
         return replacing && settings.get(bare) != null
                 ? List.of(new MetadataCommand.PutSetting(bare, ""), put)
                 : List.of(put);
-    }
-
-    /** Returns why the rules cannot be stored, or null if they can. */
-    private @Nullable String problemOf(AclInfo rules) {
-        if (refusesRules
-                && rules.policies().stream()
-                        .anyMatch(policy -> !policy.entries().isEmpty())) {
-            return "the rule would have no effect, because the brokers check passwords but no rights; set"
-                    + " authorizationEnabled=true on every broker. To store rules before you enforce them, set"
-                    + " authorizationEnabled=false";
-        }
-        return RuleCheck.problemOf(rules, cluster);
     }
 
     /** @param resource whose entries are deleted; null or empty for all entries */

@@ -68,6 +68,8 @@ final class CatalogCommandsIT {
                     Map.of(
                             "authenticationEnabled",
                             "true",
+                            "authorizationEnabled",
+                            "false",
                             "accessMessageInMemoryMaxRatio",
                             "0",
                             "initAuthenticationUser",

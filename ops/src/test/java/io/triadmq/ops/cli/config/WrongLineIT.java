@@ -104,6 +104,7 @@ final class WrongLineIT {
                         "broker-a",
                         3,
                         "authenticationEnabled=true",
+                        "authorizationEnabled=false",
                         "initAuthenticationUser={\"username\":\"root\",\"password\":\"root-secret\"}",
                         credentials.formatted("right-secret"))
                 .start();

@@ -30,6 +30,7 @@ final class ClosingUpgradeIT {
     private static final int BROKERS = 3;
     private static final List<String> PASSWORDS = List.of(
             "authenticationEnabled=true",
+            "authorizationEnabled=false",
             "innerClientAuthenticationCredentials={\"accessKey\":\"node\",\"secretKey\":\"node-secret\"}",
             "initAuthenticationUser={\"username\":\"root\",\"password\":\"root-secret\"}");
 
