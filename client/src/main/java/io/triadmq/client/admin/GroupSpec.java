@@ -100,7 +100,7 @@ public record GroupSpec(
         return new GroupSpec(name, consumes, broadcasts, retries, value, chosen);
     }
 
-    /** The same spec with the default order: gRPC and shared consumers get only FIFO topics in order. */
+    /** The same spec with the default order: shared consumers get only FIFO topics in order, and gRPC consumers also all keyed messages. */
     public GroupSpec withDefaultOrder() {
         Map<String, String> unset = with(withoutOrderPerKey(), GroupChoices.UNORDERED, "");
         return new GroupSpec(name, consumes, broadcasts, retries, Boolean.FALSE, unset);

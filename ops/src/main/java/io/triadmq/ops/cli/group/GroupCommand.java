@@ -218,8 +218,9 @@ public final class GroupCommand {
             @Option(
                             names = "--orderly",
                             negatable = true,
-                            description = "Deliver all topics, or none, in order to gRPC and shared consumers."
-                                    + " Default: only FIFO topics.")
+                            description =
+                                    "Deliver all topics, or none, in order to gRPC and shared consumers."
+                                            + " Default: FIFO topics, and for gRPC consumers also the keyed messages of other topics.")
                     @Nullable
                     Boolean orderly,
             @Option(names = "--default-order", description = "Undo --orderly, --no-orderly and --order-per-key.")

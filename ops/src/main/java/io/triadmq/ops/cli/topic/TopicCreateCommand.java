@@ -55,7 +55,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Create or update a topic.",
             "The command waits until clients can find the topic.",
-            "gRPC and POP consumers get each key in order if the topic has --attributes +message.type=FIFO.",
+            "By default, gRPC consumers get each key in order in every topic, and shared and POP consumers with"
+                    + " --attributes +message.type=FIFO.",
             "An update changes only the options that you give. Removing queues needs --force, because"
                     + " consumers cannot read a removed queue's messages until it is added again.",
             "An update applies to the broker groups that have the topic. With --group or --cluster,"

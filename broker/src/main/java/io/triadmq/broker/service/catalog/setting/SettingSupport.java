@@ -89,7 +89,7 @@ public record SettingSupport(Scope scope, String name, Treatment treatment, Stri
                             Scope.SDK,
                             "subscription.fifo",
                             "false",
-                            "only a FIFO topic or an orderly consumer group keeps the order"),
+                            "the consumer group decides; by default, only message groups and FIFO topics keep the order"),
                     logged(Scope.SDK, "backoff_policy", "", "the consumer group's retry policy applies"),
                     logged(Scope.SDK, "publishing.max_body_size", "", "maxMessageSize applies"),
                     honoured(Scope.SDK, "publishing.validate_message_type"),
