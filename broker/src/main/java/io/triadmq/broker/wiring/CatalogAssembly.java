@@ -17,6 +17,7 @@ import io.triadmq.broker.cluster.catalog.PeerLink;
 import io.triadmq.broker.cluster.catalog.PeerLookup;
 import io.triadmq.broker.cluster.catalog.PeerStatus;
 import io.triadmq.broker.cluster.catalog.ReplyRelay;
+import io.triadmq.broker.cluster.catalog.RolloutRelay;
 import io.triadmq.broker.cluster.catalog.Takeover;
 import io.triadmq.broker.cluster.upkeep.groups.GroupReporter;
 import io.triadmq.broker.config.AccessConfig;
@@ -79,6 +80,7 @@ final class CatalogAssembly implements CatalogCopier.Node, ClusterJoiner.Node, C
     final MemberClient memberClient;
     final ReplyRelay replies;
     final DisplacementPoll displacements;
+    final RolloutRelay rollouts;
     final ClusterFounder founder;
     final Importer importer;
     final TopicUpdater topicUpdater;
@@ -142,6 +144,14 @@ final class CatalogAssembly implements CatalogCopier.Node, ClusterJoiner.Node, C
         replies = new ReplyRelay(
                 memberClient, link, new ReplyDelivery(services.consumers.clients(), services.consumers.membership()));
         displacements = new DisplacementPoll(memberClient, link, services.consuming.rollouts.monitor);
+        rollouts = new RolloutRelay(
+                memberClient,
+                link,
+                membershipState,
+                node.leadership(),
+                services.consumers.membership(),
+                services.consuming.rollouts::reported);
+        services.consuming.rollouts.afterUpdate(rollouts::update);
         LayoutAssembly.Base layouts = services.layouts;
         founder = new ClusterFounder(
                 state.topics(),

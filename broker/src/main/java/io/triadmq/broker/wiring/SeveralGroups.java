@@ -140,7 +140,10 @@ final class SeveralGroups {
                         LeaderSpreading.CHECK_MILLIS,
                         LeaderSpreading.CHECK_MILLIS,
                         TimeUnit.MILLISECONDS);
-        every(DisplacementPoll.POLL_MILLIS, catalog.displacements::poll);
+        every(DisplacementPoll.POLL_MILLIS, () -> {
+            catalog.displacements.poll();
+            catalog.rollouts.repeat(services.consumers.directory().groups());
+        });
 
         every(DRAIN_CHECK_MILLIS, () -> {
             if (node.leadership().current().leading() && node.state().catalog().hasOwner() && drain.refusesSends()) {

@@ -228,7 +228,8 @@ public enum ConditionKind {
             "a message has [waited or been retried for 90 s](../develop/deployments.md#when-the-new-version-is-sick), "
                     + "or has become a dead letter, and only the members with a wider subscription may take it; "
                     + "or it has waited longer than the grace for such members that are absent",
-            "stop the named members if they are sick; otherwise run their version on more members"),
+            "stop the named members if they are sick; repair the network if they do not reach the broker group; "
+                    + "otherwise run their version on more members"),
     MESSAGES_PASSED_OVER(
             "messages-passed-over",
             Area.MESSAGING,

@@ -25,9 +25,17 @@ import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 
 /** Starts the members of one consumer group, each with its own subscription and listener. The body of each message is a number. */
-record Application(Cluster cluster, String group, Style style, OptionalInt pushRetries) {
+record Application(Cluster cluster, String group, Style style, OptionalInt pushRetries, String host) {
+    Application(Cluster cluster, String group, Style style, OptionalInt pushRetries) {
+        this(cluster, group, style, pushRetries, Cluster.CONSUMER_HOST);
+    }
+
     Application(Cluster cluster, String group, Style style) {
         this(cluster, group, style, OptionalInt.empty());
+    }
+
+    Application on(String otherHost) {
+        return new Application(cluster, group, style, pushRetries, otherHost);
     }
 
     enum Verdict {
@@ -72,7 +80,7 @@ record Application(Cluster cluster, String group, Style style, OptionalInt pushR
 
     Member startDeciding(
             Map<String, String> tagsByTopic, AllocationStrategy allocation, IntFunction<Verdict> listener) {
-        SimProcess process = cluster.sim.newProcess(group, Cluster.CONSUMER_HOST);
+        SimProcess process = cluster.sim.newProcess(group, host);
         Function<ReceivedMessage, Verdict> call =
                 message -> listener.apply(Integer.parseInt(new String(message.body(), UTF_8)));
         return new Member(process, process.call(() -> consumer(new TreeMap<>(tagsByTopic), allocation, call)));

@@ -9,9 +9,12 @@ import io.triadmq.client.Message;
 import io.triadmq.client.MessageQueue;
 import io.triadmq.client.consume.AllocationStrategy;
 import io.triadmq.client.produce.Producer;
+import io.triadmq.protocol.command.ClusterCode;
+import io.triadmq.protocol.command.Command;
 import io.triadmq.sim.Application.Member;
 import io.triadmq.sim.Cluster.Node;
 import io.triadmq.sim.Consumers.Style;
+import io.triadmq.sim.kernel.Network;
 import io.triadmq.sim.kernel.SimProcess;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,6 +47,10 @@ final class RolloutOutcomesIT extends ClusterFixture {
     private static final Map<String, String> WIDE = Map.of(ORDERS, PAID + " || " + REFUNDED);
     private static final Map<String, String> TWO_TOPICS = Map.of(ORDERS, PAID, REFUNDS, "*");
     private static final String STALLED = "only the version with the wider subscription may take it";
+    private static final String UNREACHED = "does not reach this broker group";
+
+    /** Its client ids sort first, so the other member gets the queues of broker-b. */
+    private static final String FIREWALLED_HOST = "127.1.7.10";
 
     private record Sent(int number, MessageQueue queue, String tag) {}
 
@@ -422,6 +431,153 @@ final class RolloutOutcomesIT extends ClusterFixture {
 
             assertStatusNames(gray);
         });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ORDERLY", "CONCURRENT", "SHARED"})
+    void unreachedBrokerGroup_holdsTheNewTag_andNamesTheMember_untilItArrives(Style style) {
+        run(style, List.of(1, 1), () -> {
+            narrow(1, Duration.ZERO);
+            Member cutOff = cutOffFromBrokerB(WIDE);
+            send("broker-b", ORDERS, REFUNDED, PAID);
+            sim.sleep(Duration.ofSeconds(70));
+            assertStatusPasses();
+
+            sim.sleep(Duration.ofSeconds(35));
+            assertStatusNames(cutOff);
+            assertContains(status(), UNREACHED);
+
+            sim.network().healAll();
+            assertHandledWithin(60, message -> true);
+            sim.sleep(Duration.ofSeconds(15));
+            assertStatusPasses();
+        });
+    }
+
+    @Test
+    void unreachedBrokerGroup_thatWasDownWhenTheRolloutBegan_holdsTheNewTag_alsoAfterItsFailover() {
+        run(Style.ORDERLY, List.of(1, 3), () -> {
+            narrow(1, Duration.ZERO);
+            group("broker-b").crash();
+            cutOffFromBrokerB(WIDE);
+            group("broker-b").start();
+            sim.sleep(Duration.ofSeconds(10));
+            send("broker-b", ORDERS, REFUNDED, PAID);
+            sim.sleep(Duration.ofSeconds(20));
+            group("broker-b").leader().orElseThrow().crash();
+            sim.sleep(Duration.ofSeconds(85));
+
+            sim.network().healAll();
+
+            assertHandledWithin(60, message -> true);
+        });
+    }
+
+    /** The third broker group has the same report as the second, and must not repeat it. */
+    @ParameterizedTest
+    @CsvSource({"false,6", "true,12"})
+    void unreachedBrokerGroup_goesOnAfterAGrace_andCounts_whenTheVersionOrItsOnlyLeaderIsGone(
+            boolean leaderDies, int seconds) {
+        run(Style.CONCURRENT, List.of(1, 1, 1), () -> {
+            narrow(1, Duration.ZERO);
+            sim.network().cut(FIREWALLED_HOST, group("broker-c").nodes.get(0).host);
+            Member cutOff = cutOffFromBrokerB(WIDE);
+            send("broker-b", ORDERS, REFUNDED, PAID);
+            sim.sleep(Duration.ofSeconds(20));
+
+            if (leaderDies) {
+                group("broker-a").crash();
+            }
+            cutOff.process().crash();
+
+            sim.sleep(Duration.ofSeconds(12));
+            assertEquals(Set.of(), handled);
+            assertHandledWithin(seconds, RolloutOutcomesIT::isPaid);
+            sim.sleep(Duration.ofSeconds(5));
+            assertContains(status(), "has skipped " + QUEUES + " messages");
+        });
+    }
+
+    @Test
+    void unreachedBrokerGroup_endsADisplacementThatLeavesItsQueuesUnread() {
+        run(Style.CONCURRENT, List.of(1, 1), () -> {
+            narrow(1, Duration.ZERO);
+            cutOffFromBrokerB(WIDE);
+            send("broker-a", ORDERS, REFUNDED);
+            assertHandledWithin(30, message -> true);
+            assertContains(status(), "get no queues for now");
+
+            send("broker-b", ORDERS, REFUNDED);
+            sim.sleep(Duration.ofSeconds(100));
+
+            assertFalse(status().contains("get no queues for now"), this::status);
+            assertContains(status(), UNREACHED);
+        });
+    }
+
+    @Test
+    void unreachedBrokerGroup_isNotToldOfARefusedMember() {
+        run(Style.CONCURRENT, List.of(1, 1), () -> {
+            narrow(1, Duration.ZERO);
+            wide(TWO_TOPICS, number -> true);
+            cutOffFromBrokerB(Map.of(ORDERS, PAID + " || other"));
+
+            send("broker-b", ORDERS, "other", PAID);
+
+            assertHandledWithin(5, RolloutOutcomesIT::isPaid);
+            assertFalse(status().contains("has skipped"), this::status);
+        });
+    }
+
+    @Test
+    void healthyRolloutInTwoBrokerGroups_writesNothingWhileIdle_costsOneGrace_andEndsItsCalls() {
+        run(Style.SHARED, List.of(1, 1), () -> {
+            AtomicLong calls = new AtomicLong();
+            sim.network().observeWith(new Network.ResponseObserver() {
+                @Override
+                public void sent(Command request, Command response) {
+                    calls.addAndGet(request.code() == ClusterCode.CATALOG_CALL ? 1 : 0);
+                }
+            });
+            narrow(1, Duration.ZERO);
+            send("broker-a", ORDERS, PAID);
+            send("broker-b", ORDERS, PAID);
+            long usualCalls = growthInAMinute(calls::get);
+            long usualBytes = growthInAMinute(this::logEndOfBrokerB);
+
+            Member rolledBack = wide(WIDE, number -> true);
+            send("broker-b", ORDERS, REFUNDED, PAID);
+            assertHandledWithin(5, message -> true);
+            assertEquals(usualBytes, growthInAMinute(this::logEndOfBrokerB));
+            assertStatusPasses();
+
+            rolledBack.close();
+            send("broker-b", ORDERS, REFUNDED, PAID);
+            assertHandledWithin(17, RolloutOutcomesIT::isPaid);
+            assertEquals(usualCalls, growthInAMinute(calls::get), 4);
+        });
+    }
+
+    /** Lets the cluster settle first. */
+    private long growthInAMinute(LongSupplier value) {
+        sim.sleep(Duration.ofSeconds(20));
+        long before = value.getAsLong();
+        sim.sleep(Duration.ofMinutes(1));
+        return value.getAsLong() - before;
+    }
+
+    private long logEndOfBrokerB() {
+        return replicaOf(group("broker-b").nodes.get(0)).log().status().endPosition();
+    }
+
+    /** Starts a member that reaches no node of broker-b. */
+    private Member cutOffFromBrokerB(Map<String, String> tags) {
+        group("broker-b").nodes.forEach(node -> sim.network().cut(FIREWALLED_HOST, node.host));
+        return application.on(FIREWALLED_HOST).start(tags, this::handle);
+    }
+
+    private String status() {
+        return cluster.triad("triad status").output().replaceAll("\\s+", " ");
     }
 
     private void run(Style style, List<Integer> sizes, Runnable scenario) {

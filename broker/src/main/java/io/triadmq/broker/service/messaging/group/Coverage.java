@@ -244,6 +244,11 @@ public final class Coverage {
                 .toList();
     }
 
+    /** The oldest admitted member of each interest that shares messages. */
+    public List<ConsumerMember> oneOfEachAdmittedInterest() {
+        return admittedSharing.stream().map(Entry::member).toList();
+    }
+
     /** Whether a push or POP member has the topic, and starts at its end. */
     public boolean startsAtEnd(String topic) {
         return startingAtEnd.contains(topic);

@@ -143,6 +143,18 @@ public final class GroupMembership {
         return coverage(group, directory.list(group));
     }
 
+    /** Compares the members as if these further ones had joined last. Skips those with a known interest. Changes nothing. */
+    public Coverage coverageWith(String group, List<ConsumerMember> further) {
+        List<MemberList.Entry> entries = new ArrayList<>(directory.list(group).entries());
+        for (ConsumerMember member : further) {
+            Interest interest = new Interest(member);
+            if (entries.stream().noneMatch(entry -> entry.interest().equals(interest))) {
+                entries.add(new MemberList.Entry(member, interest));
+            }
+        }
+        return coverage(group, new MemberList(entries));
+    }
+
     private Coverage coverage(String group, MemberList members) {
         return members.coverage(conflicts, seniority(group));
     }

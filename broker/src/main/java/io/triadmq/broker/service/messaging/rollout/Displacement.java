@@ -103,21 +103,25 @@ public final class Displacement {
      * Updates this broker group's vote. It asks for a displacement once a message needs a wider member, and gives up if
      * those members leave a queue unread for {@link #TAKEOVER_TIMEOUT}.
      *
-     * @param wider the client ids of the members that would get all queues
+     * @param wider the client ids of the members that would get all queues. Empty if none of them reaches this broker group,
+     *     which then asks for no displacement, but still gives up one that another broker group has begun
      */
     synchronized void look(Set<String> wider, List<Backlog> backlogs, long nowNanos) {
         boolean changed = !wider.equals(widerMembers);
         if (changed) {
             needed &= widerMembers.isEmpty() || !Collections.disjoint(wider, widerMembers);
-            pulledByWider.values().removeIf(pulled -> !wider.contains(pulled.clientId()));
             widerMembers = wider;
+        }
+        if (changed || wider.isEmpty()) {
+            pulledByWider.values().removeIf(pulled -> !wider.contains(pulled.clientId()));
         }
         if (own == Vote.GIVE_UP && !changed && nowNanos - gaveUpNanos < RETRY_PAUSE.toNanos()) {
             return;
         }
         needed |= backlogs.stream().anyMatch(backlog -> backlog.needsWiderMember() && backlog.started());
-        own = needed || backlogs.stream().anyMatch(Backlog::needsWiderMember) ? Vote.DISPLACE : Vote.SHARE;
-        idle = isActive() ? idleAmong(backlogs, nowNanos) : Map.of();
+        boolean wanted = needed || backlogs.stream().anyMatch(Backlog::needsWiderMember);
+        own = wanted && !wider.isEmpty() ? Vote.DISPLACE : Vote.SHARE;
+        idle = own.and(elsewhere) == Vote.DISPLACE ? idleAmong(backlogs, nowNanos) : Map.of();
         boolean leftUnread =
                 idle.values().stream().anyMatch(queue -> nowNanos - queue.sinceNanos() >= TAKEOVER_TIMEOUT.toNanos());
         if (leftUnread) {

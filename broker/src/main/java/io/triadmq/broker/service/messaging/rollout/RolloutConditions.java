@@ -32,6 +32,7 @@ public final class RolloutConditions {
     private static final int MEMBERS_NAMED = 3;
 
     private final GroupMembership membership;
+    private final RemoteMembers remote;
     private final SubscriptionWatch watch;
     private final RolloutTracker tracker;
     private final RolloutMonitor monitor;
@@ -40,12 +41,14 @@ public final class RolloutConditions {
 
     public RolloutConditions(
             GroupMembership membership,
+            RemoteMembers remote,
             SubscriptionWatch watch,
             RolloutTracker tracker,
             RolloutMonitor monitor,
             WaitReasons waits,
             LongSupplier logMillis) {
         this.membership = membership;
+        this.remote = remote;
         this.watch = watch;
         this.tracker = tracker;
         this.monitor = monitor;
@@ -118,11 +121,22 @@ public final class RolloutConditions {
 
     /** Empty if the wider members have left since the last look. */
     private Optional<NodeCondition> stalled(String group, StallFinder.Stall stall) {
-        List<ConsumerMember> wider = membership.coverage(group).widerMembers(stall.topic());
+        List<ConsumerMember> wider = remote.coverage(group).widerMembers(stall.topic());
         if (wider.isEmpty()) {
             return Optional.empty();
         }
         String names = names(wider);
+        String problem = "in consumer group " + group + ", " + stall.problem()
+                + "; only the version with the wider subscription may take it: " + names;
+        if (wider.stream().allMatch(member -> membership.member(group, member.clientId()) == null)) {
+            waits.report(group, stall.topic(), WaitCause.ROLLOUT, WaitCause.ROLLOUT.meaning(), "");
+            return Optional.of(ConditionKind.ROLLOUT_STALLED.of(
+                    group,
+                    problem
+                            + "; that version is connected to another broker group, but does not reach this broker group",
+                    "check the firewall rules and the network between that version's hosts and this broker group's"
+                            + " nodes; or stop that version"));
+        }
         String advice = stall.deadLetter()
                 ? "read the dead letters with triad dlq list " + ShellWords.quote(group)
                         + "; if the messages are at fault, continue the deployment, and this error ends "
@@ -131,10 +145,7 @@ public final class RolloutConditions {
                         + names
                 : "if that version is sick, stop " + names + "; if it is healthy, run it on more members";
         return Optional.of(ConditionKind.ROLLOUT_STALLED.of(
-                group,
-                "in consumer group " + group + ", " + stall.problem()
-                        + "; only the version with the wider subscription may take it: " + names,
-                advice + "; triad group members " + ShellWords.quote(group) + " lists the versions"));
+                group, problem, advice + "; triad group members " + ShellWords.quote(group) + " lists the versions"));
     }
 
     private static String names(List<ConsumerMember> members) {

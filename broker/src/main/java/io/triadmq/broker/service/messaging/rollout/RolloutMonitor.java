@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -41,6 +42,7 @@ public final class RolloutMonitor {
     private final Leadership leadership;
     private final GroupDirectory directory;
     private final GroupMembership membership;
+    private final RemoteMembers remote;
     private final GroupQueues queues;
     private final ReservedMessages reserved;
     private final LongSupplier logMillis;
@@ -75,6 +77,7 @@ public final class RolloutMonitor {
             Leadership leadership,
             GroupDirectory directory,
             GroupMembership membership,
+            RemoteMembers remote,
             GroupQueues queues,
             ReservedMessages reserved,
             LongSupplier logMillis,
@@ -82,6 +85,7 @@ public final class RolloutMonitor {
         this.leadership = leadership;
         this.directory = directory;
         this.membership = membership;
+        this.remote = remote;
         this.queues = queues;
         this.reserved = reserved;
         this.logMillis = logMillis;
@@ -111,7 +115,7 @@ public final class RolloutMonitor {
     }
 
     private boolean differs(String group) {
-        return !membership.coverage(group).coveringFilters().isEmpty();
+        return !remote.coverage(group).coveringFilters().isEmpty();
     }
 
     private void forget(String group) {
@@ -145,13 +149,15 @@ public final class RolloutMonitor {
 
     private void look(Watched watched) {
         try {
-            Coverage members = membership.coverage(watched.group);
+            Coverage members = remote.coverage(watched.group);
             long nanos = Environment.current().nanoTime();
             long millis = logMillis.getAsLong();
-            Set<String> wider = members.displacingMembers();
+            Set<String> wider = new TreeSet<>(members.displacingMembers());
+            // A member that only another broker group reports cannot read the queues of this one.
+            wider.retainAll(membership.coverage(watched.group).displacingMembers());
             watched.displacement.look(
                     wider,
-                    wider.isEmpty()
+                    members.displacingMembers().isEmpty()
                             ? List.of()
                             : queues.backlogs(watched.group, members, watched.added, watched.displacement, millis),
                     nanos);
@@ -209,7 +215,7 @@ public final class RolloutMonitor {
     public Map<String, Vote> votes() {
         Map<String, Vote> votes = new TreeMap<>();
         groups.forEach((group, watched) -> {
-            if (!membership.coverage(group).displacingMembers().isEmpty()) {
+            if (!remote.coverage(group).displacingMembers().isEmpty()) {
                 votes.put(group, watched.displacement.vote());
             }
         });

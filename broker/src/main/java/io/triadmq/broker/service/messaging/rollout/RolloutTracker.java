@@ -74,6 +74,7 @@ public final class RolloutTracker {
     private final Leadership leadership;
     private final GroupDirectory directory;
     private final GroupMembership membership;
+    private final RemoteMembers remote;
     private final CommandProposer proposer;
     private final Duration grace;
     private final RolloutRows rows;
@@ -144,6 +145,7 @@ public final class RolloutTracker {
             Leadership leadership,
             GroupDirectory directory,
             GroupMembership membership,
+            RemoteMembers remote,
             CommandProposer proposer,
             Duration grace) {
         this.tables = tables;
@@ -151,6 +153,7 @@ public final class RolloutTracker {
         this.leadership = leadership;
         this.directory = directory;
         this.membership = membership;
+        this.remote = remote;
         this.proposer = proposer;
         this.grace = grace;
         this.rows = new RolloutRows(tables.settings());
@@ -283,7 +286,7 @@ public final class RolloutTracker {
             tracked.seen = null;
             tracked.before = null;
         }
-        Coverage members = membership.coverage(group);
+        Coverage members = remote.coverage(group);
         long now = log.millis().getAsLong();
         boolean hasMembers = !members.topics().isEmpty();
         if (!members.equals(tracked.seen) || !tracked.topics.isEmpty()) {

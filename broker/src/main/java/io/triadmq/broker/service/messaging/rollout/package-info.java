@@ -55,6 +55,15 @@
  * displaced, each leader asks the other leaders for their decisions once a second ({@code DisplacementPoll}). A
  * disagreement delays or repeats messages, and skips none.
  *
+ * <h2>A broker group that the wider members do not reach</h2>
+ *
+ * <p>A firewall rule or a restart can keep the wider members from one broker group. So a leader that has both versions
+ * reports one member of each admitted subscription to the other leaders ({@code RolloutRelay}). A leader that lacks the
+ * wider version counts the reported members as present ({@code RemoteMembers}): its narrower members wait, and
+ * {@code rollout-stalled} names the cause after 90 s. That leader asks for no displacement, and gives up another broker
+ * group's displacement that leaves its queues unread. The grace begins when the reports omit the version, or 5 s after
+ * the last report.
+ *
  * <h2>Further events of a rollout</h2>
  *
  * <table>
@@ -133,8 +142,14 @@
  * <table>
  *   <caption>The limits of a rollout</caption>
  *   <tr><th>limit<th>result
- *   <tr><td>A broker group counts a member from its first heartbeat there.
- *       <td>If the member could not reach it, the old version skips the new tag there until then, uncounted.
+ *   <tr><td>A broker group counts a member from its first heartbeat there, or from another leader's first report.
+ *       <td>Until then, the old version skips the new tag there, uncounted. The report leaves as soon as the other leader
+ *           has both versions. A broker group that had no leader at that time gets the next of the reports, which leave
+ *           once a second. That takes some seconds more if a call to a silent node has to time out first.
+ *   <tr><td>The wider members do not reach a broker group, and neither does a report.
+ *       <td>The old version skips the new tag there, uncounted. No report arrives if either leader runs 0.8.0, if the
+ *           leaders do not reach each other, or if no broker group has both versions at once. No leader reports a
+ *           refused member, or members of which none covers the others.
  *   <tr><td>Some leader runs a release that displaces at the first heartbeat.
  *       <td>All broker groups do so, until that leader is upgraded.
  *   <tr><td>A lite pull consumer adds a topic, starts at its beginning, and gets no queue that has messages.
