@@ -26,11 +26,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
- * The chart renders, and its pods form a group. No Kubernetes runs, so the test starts and probes the pods itself.
- *
- * <p>The test runs {@code helm lint} and {@code helm template}, and then the rendered broker and NameServer pods with
- * their HTTP probes. It also covers a pod that returns with a new address, and the restore's init container on a
- * directory.
+ * Runs {@code helm lint} and {@code helm template} on the chart, and restores a lost cluster with its init container. No
+ * Kubernetes runs, so the test starts and probes those pods itself. {@code .ci/guest} runs the chart under a real kubelet.
  */
 @Tag("long")
 final class HelmIT {
@@ -396,45 +393,6 @@ final class HelmIT {
         assertTrue(refusal.contains(cause), refusal);
     }
 
-    @Test
-    void pods_formAGroup_thatAPodRejoinsUnderANewAddress() throws Exception {
-        Map<String, JsonNode> objects = render("--set", "broker.env.MAX_POSSIBLE_HEAP=256m,namesrv.replicas=1");
-        JsonNode brokerSet = objects.get("StatefulSet/mq-triadmq-broker-a");
-        try (Lan lan = Lan.create(directory, release)) {
-            Machine client = lan.add("client");
-            JsonNode namesrvSet = objects.get("StatefulSet/mq-triadmq-namesrv");
-            Container namesrv = pod(lan, objects, namesrvSet, 0);
-            List<Container> pods = new ArrayList<>();
-            for (int i = 0; i < brokerSet.at("/spec/replicas").asInt(); i++) {
-                pods.add(pod(lan, objects, brokerSet, i));
-                // As on a new ext4 volume.
-                pods.get(i).machine().shell("mkdir -m 700 /home/rocketmq/store/lost+found");
-            }
-            run(namesrv, namesrvSet);
-            List<Program> brokers = new ArrayList<>();
-            for (Container pod : pods) {
-                brokers.add(run(pod, brokerSet));
-            }
-            for (Container pod : pods) {
-                Program.await("readiness", brokers, () -> passes(lan, pod, brokerSet, "readinessProbe"));
-                assertTrue(passes(lan, pod, brokerSet, "startupProbe") && passes(lan, pod, brokerSet, "livenessProbe"));
-            }
-            String status =
-                    Program.awaitSuccess("status", brokers, () -> pods.get(0).exec("triad", "status"));
-            assertTrue(status.contains(".queues.svc.cluster.local:8081"), status);
-            QuickStart user =
-                    new QuickStart(client, environment(objects, brokerSet, "").get("NAMESRV_ADDR"));
-            user.createTopicAndGroup();
-            List<String> sent = user.send(20);
-
-            brokers.get(0).stop();
-            lan.renumber(pods.get(0).machine());
-            brokers.set(0, run(pods.get(0), brokerSet));
-            Program.await("the new pod", brokers, () -> passes(lan, pods.get(0), brokerSet, "readinessProbe"));
-            user.assertReceives(sent);
-        }
-    }
-
     /** A directory that all pods see stands in for the bucket. */
     @Test
     void lostCluster_isRestoredOnce_andALaterLostVolumeIsRefilled(
@@ -454,6 +412,8 @@ final class HelmIT {
             List<Pod> pods = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
                 pods.add(new Pod(pod(lan, lost, brokerSet, i), bucket));
+                // As on a new ext4 volume.
+                pods.get(i).container().machine().shell("mkdir -m 700 /home/rocketmq/store/lost+found");
             }
             Program oldNameServer = run(namesrv, namesrvSet);
             List<Program> brokers = new ArrayList<>();
@@ -528,7 +488,7 @@ final class HelmIT {
 
     private static void awaitReady(Lan lan, List<Pod> pods, List<Program> brokers, JsonNode set) throws Exception {
         for (Pod pod : pods) {
-            Program.await("readiness", brokers, () -> passes(lan, pod.container(), set, "readinessProbe"));
+            Program.await("readiness", brokers, () -> isReady(lan, pod.container(), set));
         }
         Program.awaitSuccess("status", brokers, () -> pods.get(0).container().exec("triad", "status"));
     }
@@ -588,8 +548,8 @@ final class HelmIT {
         return arguments;
     }
 
-    private static boolean passes(Lan lan, Container pod, JsonNode set, String probe) throws Exception {
-        JsonNode get = container(set).get(probe).get("httpGet");
+    private static boolean isReady(Lan lan, Container pod, JsonNode set) throws Exception {
+        JsonNode get = container(set).at("/readinessProbe/httpGet");
         for (JsonNode port : container(set).get("ports")) {
             if (port.get("name").equals(get.get("port"))) {
                 String address = lan.addressOf(pod.machine()) + ":" + port.get("containerPort");
@@ -599,7 +559,7 @@ final class HelmIT {
                         == 200;
             }
         }
-        throw new AssertionError(probe + " names an unknown port");
+        throw new AssertionError("the readiness probe names an unknown port");
     }
 
     private static Map<String, String> environment(Map<String, JsonNode> objects, JsonNode set, String podName) {
