@@ -4,7 +4,7 @@
 add_release
 ln "$root/base-image.tar" "$input"
 
-packages=(kubernetes-{server,node,client}=1.34 kubernetes-helm=4.2 etcd=3.4 coredns=1.8 cni-plugins=1.3)
+packages=(kubernetes-server=1.34 kubernetes-node=1.34 kubernetes-client=1.34 kubernetes-helm=4.2 etcd=3.4 coredns=1.8 cni-plugins=1.3)
 programs=$checkout/target/guest/programs-$(sha256sum <<<"${packages[*]}" | cut -c 1-12)
 if [ ! -d "$programs" ]; then
     command -v micromamba >/dev/null || fail "micromamba is missing; the comment of .ci/guest lists what it needs"

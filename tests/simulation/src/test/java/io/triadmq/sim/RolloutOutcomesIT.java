@@ -554,7 +554,8 @@ final class RolloutOutcomesIT extends ClusterFixture {
             rolledBack.close();
             send("broker-b", ORDERS, REFUNDED, PAID);
             assertHandledWithin(17, RolloutOutcomesIT::isPaid);
-            assertEquals(usualCalls, growthInAMinute(calls::get), 4);
+            long extraCalls = growthInAMinute(calls::get) - usualCalls;
+            assertTrue(Math.abs(extraCalls) <= 4, "calls beyond the usual ones: " + extraCalls);
         });
     }
 
